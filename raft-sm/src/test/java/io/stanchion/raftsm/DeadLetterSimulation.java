@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of one seed in which the consumer {@code C} fails, its target is missing or full, dead letters are sent back, reports are lost and
- * leaders die. No message is lost or has two letters for one failure, and the other consumer never gets a resent one.
+ * The run of one seed in which the consumer {@code C} fails, its target is missing or full, originals are deleted, letters are sent back, reports are
+ * lost and leaders die. No message is lost or has two letters for one failure, and the other consumer never gets a resent one.
  */
 public final class DeadLetterSimulation {
     private static final int STEPS = 300;
@@ -42,6 +42,7 @@ public final class DeadLetterSimulation {
 
     private JetStreamLeader leader;
     private int resentUntil;
+    private int deletedOriginals;
 
     /** Ends the report or the dead letters that are in flight. */
     private @Nullable Runnable inFlight;
@@ -149,7 +150,21 @@ public final class DeadLetterSimulation {
         }
     }
 
+    /** Deletes some of the messages whose letters wait. The other consumer may never get them. */
+    private void deleteOriginals() {
+        for (var letter : dead.letters.subList(resentUntil, dead.letters.size())) {
+            if (log.content().contains(letter.sequence()) && random.nextBoolean()) {
+                leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(letter.sequence())));
+                done.get("other").add("s." + letter.sequence());
+                deletedOriginals++;
+            }
+        }
+    }
+
     private void resend() {
+        if (retention == Retention.LIMITS) {
+            deleteOriginals();
+        }
         ResendReply reply = dead.resend(leader);
         assertThat((long) reply.getResent()).as("%s", reply).isEqualTo(reply.getNext() - 1 - resentUntil);
         resentUntil += reply.getResent();
@@ -198,7 +213,8 @@ public final class DeadLetterSimulation {
             dead.propose(leader).run();
         }
         done.forEach((name, acknowledged) -> assertThat(acknowledged).as(name).containsAll(subjects));
-        assertThat(log.content().messages()).isEqualTo(retention == Retention.LIMITS ? subjects.size() : 0);
+        assertThat(log.content().messages())
+                .isEqualTo(retention == Retention.LIMITS ? subjects.size() - deletedOriginals : 0);
     }
 
     private boolean isBehind(String consumer) {

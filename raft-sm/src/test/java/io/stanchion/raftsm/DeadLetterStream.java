@@ -13,6 +13,7 @@ import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
+import io.stanchion.raftsm.model.Resending;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -76,11 +77,20 @@ final class DeadLetterStream {
         };
     }
 
+    void delete(JetStreamLeader leader, long letter) {
+        leader.apply(CommandProto.newBuilder()
+                .setStream(StreamCommand.newBuilder()
+                        .setAccount(StreamLog.ACCOUNT)
+                        .setName(NAME)
+                        .setDeleteMessage(letter))
+                .build());
+    }
+
     StreamLog.Stored originalOf(int letter) {
         return log.published.get(letters.get(letter - 1).sequence());
     }
 
-    /** Offers all letters to the consumer {@code C}, so the log must leave out those that it has sent back. */
+    /** Offers the newest letters that fit into a command to the consumer {@code C}, so the log must leave out those that it has sent back. */
     ResendReply resend(JetStreamLeader leader) {
         ResendProto.Builder command = ResendProto.newBuilder()
                 .setStreamId(log.state()
@@ -89,12 +99,20 @@ final class DeadLetterStream {
                         .channel()
                         .id())
                 .setName("C")
-                .setLettersId(1)
+                .setLettersId(
+                        letters.isEmpty()
+                                ? 0
+                                : log.state()
+                                        .streams()
+                                        .get(StreamLog.ACCOUNT, NAME)
+                                        .channel()
+                                        .id())
                 .setFirst(1)
                 .setLast(letters.size());
-        for (int i = 1; i <= letters.size(); i++) {
+        for (int i = Math.max(1, letters.size() - Resending.LETTERS_MAX + 1); i <= letters.size(); i++) {
             command.addLettersBuilder()
                     .setLetterSequence(i)
+                    .setSubject(ByteString.copyFromUtf8(originalOf(i).subject()))
                     .setSequence(letters.get(i - 1).sequence())
                     .setTimeNanos(originalOf(i).timestampNanos())
                     .setRecord(RunRecordCursor.of(originalOf(i).record()));

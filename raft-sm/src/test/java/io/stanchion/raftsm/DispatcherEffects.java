@@ -26,7 +26,7 @@ public final class DispatcherEffects {
         } else if (effect instanceof Effect.FeatureLevelRaised raised) {
             leader.onFeatureLevel(raised.level());
         } else if (effect instanceof Effect.MessagesResent resent) {
-            leader.onResent(resent.consumer(), resent.index(), resent.sequences());
+            leader.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());
         } else if (effect instanceof Effect.ChannelDeleted deleted) {
             leader.onChannelDeleted(deleted.channelId());
         } else if (effect instanceof Effect.MessagesDeleted deleted) {

@@ -17,6 +17,7 @@ import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
@@ -177,7 +178,7 @@ public final class JetStreamLeader implements JetStreamSink {
         } else if (effect instanceof Effect.StreamMessagesChanged changed) {
             consumers.onStreamChanged(changed.change());
         } else if (effect instanceof Effect.MessagesResent resent) {
-            consumers.onResent(resent.consumer(), resent.index(), resent.sequences());
+            consumers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());
         } else if (effect instanceof Effect.TrimUnfinished) {
             otherThreads.add(() -> apply(CommandProto.newBuilder()
                     .setTick(TickProto.getDefaultInstance())
@@ -452,13 +453,29 @@ public final class JetStreamLeader implements JetStreamSink {
     }
 
     @Override
+    public boolean tryRead(LetterReference letter, RecordVisitor visitor) {
+        if (fetchedSequences == 0) {
+            return false;
+        }
+        if (log.state().streams().byId(letter.getLettersId()).content().contains(letter.getLetterSequence())) {
+            visitor.onRecord(
+                    letter.getSequence(),
+                    letter.getTimeNanos(),
+                    log.published.get(letter.getSequence()).record(),
+                    null);
+        }
+        return true;
+    }
+
+    @Override
     public boolean tryOpenData(long member, LargeMessageReference message) {
         return true;
     }
 
     @Override
     public void requireDeleted(long channelId, long first, long last) {
-        if (LongStream.rangeClosed(first, last).anyMatch(log.content()::contains)) {
+        var stream = log.state().streams().byId(channelId);
+        if (stream != null && LongStream.rangeClosed(first, last).anyMatch(stream.content()::contains)) {
             throw new CorruptMessageException("one of " + first + ".." + last + " is missing");
         }
     }

@@ -200,6 +200,6 @@ class KeyOrderTest extends JetStreamConsumerFixture {
     }
 
     private static String keyOf(String subject, Integer... tokens) {
-        return new KeyScan(1, List.of(tokens), List.of()).keyOf(ByteString.copyFromUtf8(subject));
+        return KeyScan.keyOf(List.of(tokens), ByteString.copyFromUtf8(subject));
     }
 }

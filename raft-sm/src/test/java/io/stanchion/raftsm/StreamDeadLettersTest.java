@@ -2,12 +2,16 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.RaiseFeatureLevelProto;
 import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
+import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,6 +37,31 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
         leader.runUntilIdle();
         commit();
         dead.propose(leader).run();
+    }
+
+    private void purge() {
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setPurge(PurgeProto.getDefaultInstance())));
+    }
+
+    /** Message 1 is only left as a dead letter. */
+    private void failAndDeleteOne(ConsumerConfig.Builder config, int level) {
+        leader.apply(CommandProto.newBuilder()
+                .setRaiseFeatureLevel(
+                        RaiseFeatureLevelProto.newBuilder().setLevel(level).setVersion(FeatureLevel.versionOf(level)))
+                .build());
+        createStream(Retention.LIMITS);
+        dead.put(leader, DeadLetterStream.config());
+        put(config);
+        failAndDelete(1);
+    }
+
+    private void failAndDelete(long sequence) {
+        publish("s.a");
+        pull("i", batch(1));
+        assertThat(after(0)).hasSize(1);
+        ack(ConsumerAck.Kind.TERM, sequence, 0);
+        moveLetters();
+        purge();
     }
 
     private String problem() {
@@ -121,12 +150,83 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldCountALetterWhoseOriginalIsDeleted() {
-        deliverOne(Retention.LIMITS);
-        dead.put(leader, DeadLetterStream.config());
+    void shouldDeliverADeletedMessageFromItsOffloadedLetterAfterAFailover() {
+        failAndDeleteOne(failing(), FeatureLevel.known());
+        var older = leader.beginReport();
+        assertThat(dead.resend(leader).getResent()).isOne();
+        older.accept(true);
+        failOver();
+        publish("s.b");
+        purge();
+        leader.fetchedSequences = 0;
+        pull("i", batch(1));
+
+        assertThat(after(0)).singleElement().asString().startsWith("i 1 x2");
+        assertThat(leader.info("C").getNumAckPending()).isOne();
         ack(ConsumerAck.Kind.TERM, 1, 0);
         moveLetters();
-        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(1)));
+        assertThat(dead.letters).hasSize(2);
+        assertThat(leader.info("C").getNumAckPending()).isZero();
+    }
+
+    @Test
+    void shouldLetADeletedMessageWaitForItsKey() {
+        failAndDeleteOne(failing().addOrderKey(2), FeatureLevel.known());
+        publish("s.a", "s.a");
+        pull("i", batch(10));
+        assertThat(after(0)).singleElement().asString().startsWith("i 2 ");
+
+        dead.resend(leader);
+        assertThat(after(0)).isEmpty();
+        ack(2);
+        assertThat(after(0)).singleElement().asString().startsWith("i 1 ");
+        ack(1);
+        assertThat(after(0)).singleElement().asString().startsWith("i 3 ");
+    }
+
+    @Test
+    void shouldDropAResentMessageWhoseLetterIsDeletedToo() {
+        failAndDeleteOne(failing(), FeatureLevel.known());
+        dead.resend(leader);
+        dead.delete(leader, 1);
+        pull("i", batch(1));
+
+        assertThat(after(0)).isEmpty();
+        assertThat(leader.info("C").getNumAckPending()).isZero();
+    }
+
+    @Test
+    void shouldWaitForAnAckWhenTooManyMessagesAreReadFromLetters() {
+        failAndDeleteOne(failing(), FeatureLevel.known());
+        for (int sequence = 2; sequence <= 256; sequence++) {
+            failAndDelete(sequence);
+        }
+        publish("s.a");
+        pull("i", batch(1));
+        after(0);
+        assertThat(dead.resend(leader).getResent()).isEqualTo(256);
+        ack(ConsumerAck.Kind.TERM, 257, 0);
+        moveLetters();
+        purge();
+
+        assertThat(dead.resend(leader))
+                .isEqualTo(ResendReply.newBuilder().setNext(257).build());
+        ack(1);
+        commit();
+        assertThat(dead.resend(leader).getResent()).isOne();
+    }
+
+    @Test
+    void shouldSkipALetterThatTheFilterExcludes() {
+        failAndDeleteOne(failing(), FeatureLevel.known());
+        put(failing().setFilterSubject("s.b"));
+
+        assertThat(dead.resend(leader).getMissingCount()).isOne();
+    }
+
+    @Test
+    void shouldSkipALetterWhoseOriginalIsDeletedAtAnEarlierFeatureLevel() {
+        failAndDeleteOne(failing(), FeatureLevel.LETTER_REFERENCES - 1);
 
         assertThat(dead.resend(leader).getMissingCount()).isOne();
         assertThat(after(0)).isEmpty();

@@ -13,6 +13,7 @@ public final class StanCounters extends MessageCounters {
     private final LongAdder discarded = new LongAdder();
     private final LongAdder streamDeadLetters = new LongAdder();
     private final LongAdder refusedDeadLetters = new LongAdder();
+    private final LongAdder resentDeadLetters = new LongAdder();
     private final LongAdder ignoredAcks = new LongAdder();
     private volatile boolean isOverlapping;
     private final AtomicReference<@Nullable LargeMessageMemory> deliveryMemory = new AtomicReference<>();
@@ -42,6 +43,15 @@ public final class StanCounters extends MessageCounters {
 
     public long refusedDeadLetters() {
         return refusedDeadLetters.sum();
+    }
+
+    /** Dead letters of either protocol were sent back. */
+    public void onResent(int letters) {
+        resentDeadLetters.add(letters);
+    }
+
+    public long resentDeadLetters() {
+        return resentDeadLetters.sum();
     }
 
     public void onAcksIgnored(long messages) {

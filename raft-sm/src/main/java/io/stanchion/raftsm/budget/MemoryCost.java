@@ -166,6 +166,9 @@ public final class MemoryCost {
         for (int i = 0; i < stats.getReopenedCount(); i++) {
             bytes += ofSequences(stats.getReopened(i).getSequencesCount());
         }
+        for (int i = 0; i < stats.getReferencesCount(); i++) {
+            bytes += ofRanges(1) + ofText(stats.getReferences(i).getKey());
+        }
         return bytes;
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.QualifiedName;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param redeliveryCount 0 on the first delivery; otherwise the redelivered flag is set and this is its count
  * @param prefetch null if these messages must not go through a {@link PrefetchBuffer}
  * @param recipient null if the subscriber did not have to log in
+ * @param letter the dead letter from which the only message is read; null for messages of the channel
  */
 public record Delivery(
         long subscription,
@@ -23,7 +25,8 @@ public record Delivery(
         long gaps,
         int redeliveryCount,
         @Nullable Prefetch prefetch,
-        @Nullable AuthorizedRecipient recipient) {
+        @Nullable AuthorizedRecipient recipient,
+        @Nullable LetterReference letter) {
     /** A delivery without gaps, to a subscriber that did not have to log in. */
     public Delivery(
             long subscription,
@@ -34,7 +37,7 @@ public record Delivery(
             long last,
             int redeliveryCount,
             @Nullable Prefetch prefetch) {
-        this(subscription, inbox, channelId, channel, first, last, 0, redeliveryCount, prefetch, null);
+        this(subscription, inbox, channelId, channel, first, last, 0, redeliveryCount, prefetch, null, null);
     }
 
     /**
@@ -63,7 +66,8 @@ public record Delivery(
                 span.gaps(),
                 redeliveryCount,
                 prefetch,
-                recipient);
+                recipient,
+                letter);
     }
 
     /** The messages up to this sequence. There must be at least one. */

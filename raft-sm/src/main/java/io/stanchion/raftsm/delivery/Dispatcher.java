@@ -5,6 +5,7 @@ import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.DeliveryReservation;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.UnreportedChanges;
@@ -50,6 +51,9 @@ final class Dispatcher {
     /** Resent since the last report or list of dead letters. The late reply to their earlier letters must not settle them. */
     List<Long> justResent = List.of();
 
+    /** These messages stay pending although the channel has deleted them. */
+    LetterReferences letters;
+
     /** As of the last subscription that has joined or resumed. */
     ConsumerState state;
 
@@ -87,6 +91,7 @@ final class Dispatcher {
         this.channel = channel;
         this.id = state.id();
         this.state = state;
+        this.letters = state.letters();
         this.isPaused = state.isPaused();
         String durable = state.durableName();
         String queue = state.queueGroup();
@@ -299,7 +304,7 @@ final class Dispatcher {
             return;
         }
         dropTrimmed();
-        channel.dropDeleted(leaver.pending);
+        dropTrimmed(List.of(leaver));
         List<Member> leavers = withItsSession ? withOthersOfSession(leaver) : List.of(leaver);
         ReassignmentTargets reassignmentTargets =
                 new ReassignmentTargets(members, withItsSession ? leaver.session() : 0);
@@ -393,7 +398,8 @@ final class Dispatcher {
     }
 
     /** Prepares for messages that the log has made pending again. Returns them, not pending at any member, and due at once. */
-    List<PendingMessages.Range> reopen(long index, List<Long> sequences) {
+    List<PendingMessages.Range> reopen(long index, List<Long> sequences, LetterReferences allLetters) {
+        letters = allLetters;
         resendIndex = index;
         justResent = Stream.concat(justResent.stream(), sequences.stream()).toList();
         PendingMessages reopened = new PendingMessages();
@@ -408,11 +414,24 @@ final class Dispatcher {
 
     /** Drops pending messages that are no longer stored. Returns whether there were any. */
     boolean dropTrimmed() {
+        return dropTrimmed(members);
+    }
+
+    private boolean dropTrimmed(List<Member> holders) {
+        SequenceRanges deleted = letters.excludeFrom(channel.deleted);
         boolean isAny = false;
-        for (Member member : members) {
-            isAny |= channel.dropDeleted(member.pending);
+        for (Member member : holders) {
+            isAny |= letters.dropBelow(member.pending, channel.first);
+            isAny |= deleted.ranges() > 0 && member.pending.removeAll(deleted, () -> true) > 0;
         }
         return isAny;
+    }
+
+    LetterReferences pendingLetters() {
+        return letters.isEmpty()
+                ? letters
+                : letters.pendingIn(
+                        members.stream().map(member -> member.pending).toList());
     }
 
     // Replicated state
@@ -424,6 +443,7 @@ final class Dispatcher {
 
     /** Returns the changes since the last report, with a new reserved sequence. */
     ConsumerProgress report() {
+        letters = pendingLetters();
         justResent = List.of();
         ConsumerProgress.Builder report = ConsumerProgress.newBuilder()
                 .setConsumer(id)

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.PendingCharge;
@@ -9,6 +10,7 @@ import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The dispatchers of all consumers. They live in the memory of the leader, for one term, and are owned by its thread.
@@ -559,12 +562,29 @@ public final class Dispatchers {
         }
     }
 
+    /** The earlier dead letter from which this message is read; null for an ordinary message. */
+    public @Nullable LetterReference letterOf(ExhaustedMessage message) {
+        Dispatcher consumer = consumers.get(message.consumer());
+        return consumer == null ? null : consumer.letters.get(message.sequence());
+    }
+
+    /** Drops a resent message, because a delivery has found its dead letter deleted. */
+    public void onLetterDeleted(long subscription, LetterReference letter) {
+        PushMember member = members.get(subscription);
+        if (member != null && letter.equals(member.consumer.letters.get(letter.getSequence()))) {
+            member.settleDeadLetter(letter.getSequence());
+            dirtyConsumers.add(member.consumer);
+            turns.serve(member.consumer);
+        }
+    }
+
     /** The log has made messages pending again. Does nothing for a consumer that only JetStream uses. */
-    public void onResent(long consumerId, long index, List<Long> sequences) {
+    public void onResent(long consumerId, long index, List<Long> sequences, LetterReferences letters) {
         Dispatcher consumer = consumers.get(consumerId);
         if (consumer != null && !PushMember.allOf(consumer).isEmpty()) {
             takeOver(consumer);
-            consumer.reassign(consumer.reopen(index, sequences), new ReassignmentTargets(consumer.members(), 0));
+            consumer.reassign(
+                    consumer.reopen(index, sequences, letters), new ReassignmentTargets(consumer.members(), 0));
             dirtyConsumers.addUrgent(consumer);
             turns.serve(consumer);
         }

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.delivery;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -237,8 +238,9 @@ public final class PullMember extends Member {
     /** The pending messages of all members. */
     public long pendingOfAll() {
         return consumer.members().stream()
-                .mapToLong(each -> each.pending.sizeFrom(firstStored()))
-                .sum();
+                        .mapToLong(each -> each.pending.sizeFrom(firstStored()))
+                        .sum()
+                + consumer.pendingLetters().countBelow(firstStored());
     }
 
     /** The messages up to the position that a queue group has yet to deliver. */
@@ -290,9 +292,13 @@ public final class PullMember extends Member {
         return all.limit;
     }
 
+    public LetterReferences letters() {
+        return consumer.letters;
+    }
+
     /** Makes resent messages pending, and due at once. */
-    public void reopen(long logIndex, List<Long> sequences) {
-        consumer.reopen(logIndex, sequences).forEach(pending::add);
+    public void reopen(long logIndex, List<Long> sequences, LetterReferences letters) {
+        consumer.reopen(logIndex, sequences, letters).forEach(pending::add);
         markUrgent();
     }
 

@@ -102,7 +102,19 @@ final class PushMember extends Member {
         if (consumer.group != null) {
             consumer.group.recall(this); // a buffer counts only its own deliveries against the window
         }
-        if (consumer.channel().isView()) {
+        Range rest = range;
+        for (long last = consumer.letters.lastOfRead(rest.first());
+                last < rest.last();
+                last = consumer.letters.lastOfRead(rest.first())) {
+            send(rest.part(rest.first(), last));
+            rest = rest.part(last + 1, rest.last());
+        }
+        send(rest);
+    }
+
+    /** @param range messages of the channel, or one message that is read from its dead letter */
+    private void send(Range range) {
+        if (consumer.channel().isView() && consumer.letters.get(range.first()) == null) {
             // The lookup may take long, and may find other subjects. Until it has ended, no delivery can fail.
             addPending(range.unsent());
             consumer.sink.deliverMatches(consumer.id(), delivery(range.span(), range.redeliveries(), null));
@@ -133,7 +145,8 @@ final class PushMember extends Member {
                 span.gaps(),
                 redeliveries,
                 limits,
-                state.recipient());
+                state.recipient(),
+                consumer.letters.get(span.first()));
     }
 
     void addPending(Range delivered) {

@@ -26,7 +26,8 @@ public final class SkippedMessages {
         if (consumer == null) {
             return;
         }
-        consumer.members().forEach(member -> member.pending.settle(skipped, consumer.rangeLimits::maySplit));
+        SequenceRanges dropped = consumer.letters.excludeFrom(skipped);
+        consumer.members().forEach(member -> member.pending.settle(dropped, consumer.rangeLimits::maySplit));
         consumer.members().stream()
                 .filter(member -> member.id() == delivery.subscription() && member.isStarted())
                 .forEach(member -> markSent(member, delivery, skipped));

@@ -5,6 +5,7 @@ import io.stanchion.proto.Login;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -51,8 +52,11 @@ public sealed interface Effect {
      * Messages that had become dead letters are pending again.
      *
      * @param index of the log entry
+     * @param letters all pending messages of the consumer that are read from their dead letters
+     * @param copies how many letters were appended to the stream instead
      */
-    record MessagesResent(long consumer, long index, List<Long> sequences) implements Effect {}
+    record MessagesResent(long consumer, long index, List<Long> sequences, LetterReferences letters, int copies)
+            implements Effect {}
 
     /** A channel with online subscribers has new messages, or has lost its oldest. */
     record MessagesChanged(long channelId, long firstStored, long lastStored) implements Effect {}

@@ -5,6 +5,7 @@ import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.MemberProgress;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.proto.record.FormerInboxRecord;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.proto.record.QueueGroupRecord;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.proto.record.SubscriptionRow;
@@ -15,6 +16,7 @@ import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.FormerInbox;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -139,6 +141,10 @@ public final class Consumer extends StoredRow {
         return SequenceRanges.covering(undelivered.ranges());
     }
 
+    boolean isUndelivered(long sequence) {
+        return undelivered.hasAny(sequence, sequence);
+    }
+
     void addUndelivered(SequenceRanges added) {
         for (int i = 0; i < added.ranges(); i++) {
             undelivered.add(new PendingMessages.Range(added.first(i), added.last(i), 0, 0, 0));
@@ -160,7 +166,8 @@ public final class Consumer extends StoredRow {
                 owner(),
                 channel.source().id(),
                 channel.messages().deleted(),
-                isPaused);
+                isPaused,
+                pendingLetters());
     }
 
     /** The last message that an earlier leader can have delivered, whatever it has reserved. */
@@ -429,6 +436,28 @@ public final class Consumer extends StoredRow {
         return jetStream == null || jetStream.isShared()
                 ? deadLetters
                 : jetStream.record().getDeadLetters();
+    }
+
+    /** The pending messages that are read from their dead letters. */
+    LetterReferences pendingLetters() {
+        if (deadLetters().getReferencesCount() == 0) {
+            return LetterReferences.NONE;
+        }
+        List<PendingMessages> holders = new ArrayList<>();
+        members.forEach(member -> holders.add(member.pending()));
+        if (jetStream != null) {
+            holders.add(jetStream.pending());
+        }
+        return LetterReferences.of(deadLetters().getReferencesList()).pendingIn(holders);
+    }
+
+    void setLetterReferences(List<LetterReference> letters) {
+        if (!letters.equals(deadLetters().getReferencesList())) {
+            setDeadLetters(deadLetters().toBuilder()
+                    .clearReferences()
+                    .addAllReferences(letters)
+                    .build());
+        }
     }
 
     void restoreDeadLetters(DeadLetterStatsRecord stored) {

@@ -67,7 +67,7 @@ public final class ConsumerScan {
                         : content.runFrom(sequence);
             }
             if (run != null && run.next(sequence) == sequence) {
-                keys.put(sequence, request.keyOf(run.subjectAt(sequence)));
+                keys.put(sequence, KeyScan.keyOf(request.tokens(), run.subjectAt(sequence)));
             }
         }
         return keys;

@@ -10,8 +10,10 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.proto.record.PendingBlockRecord;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -146,6 +148,7 @@ public final class JetStreamMembers implements StreamConsumers {
         long now = out.timeNanos();
         List<PendingMessages.Range> pending = new ArrayList<>(former.pending().ranges());
         offline.pending().ranges().forEach(range -> pending.add(range.unsent(now)));
+        List<LetterReference> letters = durable.pendingLetters().toList();
         SequenceRanges undelivered = durable.undelivered();
         for (int i = 0; i < undelivered.ranges(); i++) {
             pending.add(new PendingMessages.Range(undelivered.first(i), undelivered.last(i), now, 0, 0));
@@ -168,6 +171,17 @@ public final class JetStreamMembers implements StreamConsumers {
                             range.first(),
                             range.last()); // the log does not check that a report lists each message once
             successor.pending().restore(range);
+        }
+        successor.consumer().setLetterReferences(letters);
+        for (LetterReference letter : letters) {
+            long sequence = letter.getSequence();
+            PendingMessages.Range range =
+                    Objects.requireNonNull(successor.pending().rangeContaining(sequence));
+            // The leader drops inferred messages that the stream does not have.
+            if (ScanRequest.isInferred(range)) {
+                successor.pending().remove(sequence, sequence);
+                successor.pending().add(range.part(sequence, sequence).redelivered(now, 0));
+            }
         }
         successor.changed();
         if (out.isDelivering()) {

@@ -10,28 +10,36 @@ import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.command.ResentLetter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.record.DeadLetterStatsRecord;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.proto.record.ReopenedMessages;
 import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends dead letters back to one consumer, for one command. Owned by the apply thread.
  *
- * <p>A channel or a stream with limits retention still has the original, which becomes pending again. Any other stream has released the
- * original. It stores a copy, which its other consumers skip.
+ * <p>In a channel or a stream with limits retention, the sequence of the original becomes pending again. If the original is deleted, the consumer
+ * also keeps a reference to the letter. Any other stream stores a copy, which its other consumers skip.
  */
 public final class Resending {
     public static final int LETTERS_MAX = 256;
 
     /** Commands that the leader has not confirmed with a report. */
     private static final int UNCONFIRMED_MAX = 4;
+
+    /** Each report rewrites the row that has the references of a consumer. */
+    private static final int REFERENCES_MAX = 256;
 
     private static final int SKIPPED_RANGES_MAX = 64;
     private static final int SUBJECT_BYTES_MAX = 4_096;
@@ -48,6 +56,9 @@ public final class Resending {
     private final EffectCollector out;
     private final ResendReply.Builder reply = ResendReply.newBuilder();
     private final List<Long> reopened = new ArrayList<>();
+
+    /** By the sequence of the original. */
+    private final Map<Long, LetterReference> references = new TreeMap<>();
 
     /** Null for a consumer of NATS Streaming. */
     private final @Nullable JetStreamMember member;
@@ -74,9 +85,11 @@ public final class Resending {
     public ResendReply apply(ResendProto command, long index) {
         long resentUntil = resentUntil(consumer.deadLetters(), command.getLettersId());
         long room = room();
+        consumer.pendingLetters().toList().forEach(each -> references.put(each.getSequence(), each));
         reply.setNext(command.getLast() + 1);
         for (ResentLetter letter : command.getLettersList()) {
-            if ((command.getAgain() || letter.getLetterSequence() > resentUntil) && !tryResend(letter, room)) {
+            if ((command.getAgain() || letter.getLetterSequence() > resentUntil)
+                    && !tryResend(command.getLettersId(), letter, room)) {
                 reply.setNext(letter.getLetterSequence());
                 break;
             }
@@ -91,9 +104,13 @@ public final class Resending {
                     .setTerm(term)
                     .setIndex(index)
                     .addAllSequences(reopened));
-            out.add(new Effect.MessagesResent(consumer.id(), index, List.copyOf(reopened)));
         }
-        consumer.setDeadLetters(stats.build());
+        consumer.setDeadLetters(
+                stats.clearReferences().addAllReferences(references.values()).build());
+        if (reply.getResent() > 0 && out.isDelivering()) {
+            out.add(new Effect.MessagesResent(
+                    consumer.id(), index, List.copyOf(reopened), consumer.pendingLetters(), (int) copies.size()));
+        }
         others.forEach(this::skip);
         if (member != null) {
             member.announce(out);
@@ -101,11 +118,19 @@ public final class Resending {
         return reply.build();
     }
 
+    /** Called after a report was applied. */
+    public static void onReport(Consumer consumer, long term, long resendIndex) {
+        reopenUnseen(consumer, term, resendIndex);
+        if (consumer.deadLetters().getReferencesCount() > 0) {
+            consumer.setLetterReferences(consumer.pendingLetters().toList());
+        }
+    }
+
     /**
-     * Called after a report was applied. If the leader has written it before it saw a resend, the report has settled those messages once more.
+     * If the leader has written a report before it saw a resend, the report has settled those messages once more.
      * The next report would correct that, but the leader may die first.
      */
-    public static void onReport(Consumer consumer, long term, long resendIndex) {
+    private static void reopenUnseen(Consumer consumer, long term, long resendIndex) {
         DeadLetterStatsRecord stats = consumer.deadLetters();
         if (stats.getReopenedCount() == 0) {
             return;
@@ -149,19 +174,74 @@ public final class Resending {
     }
 
     /** Returns false if this letter and the later ones must wait. */
-    private boolean tryResend(ResentLetter letter, long room) {
+    private boolean tryResend(long lettersId, ResentLetter letter, long room) {
         if (member != null && member.stream().config().getRetention() != StreamConfig.Retention.LIMITS) {
             return tryCopy(member, letter);
-        } else if (!hasOriginal(letter)) {
-            reply.addMissing(letter.getLetterSequence());
-        } else if (!consumer.isUnsettled(letter.getSequence())) {
-            if (reopened.size() >= room || consumer.pendingCharge().rangesAvailableForDeliveries() <= 0) {
-                return false;
-            }
-            consumer.reopen(letter.getSequence(), term);
-            reopened.add(letter.getSequence());
-            reply.setResent(reply.getResent() + 1);
+        } else if (hasOriginal(letter)) {
+            return consumer.isUnsettled(letter.getSequence()) || tryReopen(letter.getSequence(), room);
+        } else if (canReplaceOriginal(letter)) {
+            return tryRefer(lettersId, letter, room);
         }
+        reply.addMissing(letter.getLetterSequence());
+        return true;
+    }
+
+    private boolean tryReopen(long sequence, long room) {
+        if (reopened.size() >= room || consumer.pendingCharge().rangesAvailableForDeliveries() <= 0) {
+            return false;
+        }
+        consumer.reopen(sequence, term);
+        reopened.add(sequence);
+        reply.setResent(reply.getResent() + 1);
+        return true;
+    }
+
+    /** The consumer must have passed the sequence of the original, and no stored message may have that sequence. */
+    private boolean canReplaceOriginal(ResentLetter letter) {
+        Channel source = consumer.channel().source();
+        Stream stream = source.stream();
+        long sequence = letter.getSequence();
+        if (state.featureLevel() < FeatureLevel.LETTER_REFERENCES
+                || letter.getTimeNanos() < 0
+                || sequence < 1
+                || sequence > Math.min(consumer.lastSent(), source.last())
+                || consumer.isUndelivered(sequence)) {
+            return false;
+        }
+        boolean isDeleted = sequence < source.first()
+                || (stream == null
+                        ? source.messages().deleted().encloses(sequence, sequence)
+                        : !stream.content().contains(sequence));
+        ByteString subject = letter.getSubject();
+        return isDeleted
+                && (member == null
+                        || (!subject.isEmpty()
+                                && couldStore(member.stream(), subject)
+                                && member.filter().matches(subject)));
+    }
+
+    /** A deleted message that is pending without a reference is reopened too, because the leader drops it. */
+    private boolean tryRefer(long lettersId, ResentLetter letter, long room) {
+        long sequence = letter.getSequence();
+        LetterReference known = references.get(sequence);
+        if (known != null) {
+            // Another time means another message, from an earlier channel or stream of this name. It waits for the
+            // sequence.
+            return known.getTimeNanos() == letter.getTimeNanos();
+        } else if (references.size() >= REFERENCES_MAX || !tryReopen(sequence, room)) {
+            return false;
+        }
+        LetterReference.Builder reference = LetterReference.newBuilder()
+                .setSequence(sequence)
+                .setTimeNanos(letter.getTimeNanos())
+                .setLettersId(lettersId)
+                .setLetterSequence(letter.getLetterSequence());
+        if (member != null) {
+            reference
+                    .setOfJetStream(true)
+                    .setKey(KeyScan.keyOf(member.config().getOrderKeyList(), letter.getSubject()));
+        }
+        references.put(sequence, reference.build());
         return true;
     }
 
@@ -229,7 +309,9 @@ public final class Resending {
                 && (stream.config().hasSubjectTransform()
                         || stream.config().hasMirror()
                         || stream.config().getSourcesCount() > 0
-                        || stream.takes(subject));
+                        || stream.takes(subject)
+                        || (stream instanceof ChannelBackedStream
+                                && subject.equals(stream.channel().subject())));
     }
 
     private boolean refuse(Stream stream, String problem) {

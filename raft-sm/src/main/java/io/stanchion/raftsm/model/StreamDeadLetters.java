@@ -47,7 +47,10 @@ public final class StreamDeadLetters {
         DeadLetterReply.Builder reply = DeadLetterReply.newBuilder();
         // After an election, a client can terminate an inferred message that its filter hides.
         SubjectFilter filter = member.record().getFilterChanges() == 0 ? member.filter() : SubjectFilter.ALL;
-        if (!member.pending().hasAny(sequence, sequence) || !isStored(member.stream(), filter, sequence)) {
+        boolean hasLetter = member.consumer().deadLetters().getReferencesList().stream()
+                .anyMatch(each -> each.getSequence() == sequence);
+        if (!member.pending().hasAny(sequence, sequence)
+                || !(hasLetter || isStored(member.stream(), filter, sequence))) {
             return reply.setLate(true).build();
         }
         Address address = new Address(member.stream().account(), StreamRecordCursor.firstSubject(letter));

@@ -23,6 +23,7 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.MoveConsumerProto;
@@ -388,6 +389,12 @@ final class JetStreamScript implements JetStreamSink {
     public long read(long channelId, long first, long last, RecordVisitor visitor) {
         LongStream.rangeClosed(first, last).forEach(sequence -> visitor.onRecord(sequence, 0, ByteString.EMPTY, null));
         return last;
+    }
+
+    @Override
+    public boolean tryRead(LetterReference letter, RecordVisitor visitor) {
+        visitor.onRecord(letter.getSequence(), 0, ByteString.EMPTY, null);
+        return true;
     }
 
     @Override

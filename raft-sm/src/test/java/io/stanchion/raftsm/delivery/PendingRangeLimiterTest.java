@@ -7,6 +7,7 @@ import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -84,7 +85,8 @@ final class PendingRangeLimiterTest {
                         new BudgetOwner("", user, 0),
                         7,
                         SequenceRanges.EMPTY,
-                        false),
+                        false,
+                        LetterReferences.NONE),
                 new MemberState(member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false));
     }
 

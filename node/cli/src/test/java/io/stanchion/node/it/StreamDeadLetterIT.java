@@ -116,8 +116,15 @@ class StreamDeadLetterIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"Limits, 10", "Interest, 10", "Interest, 2000000"})
-    void shouldSendALetterBackToItsConsumerOnly(RetentionPolicy retention, int bytes) throws Exception {
+    @CsvSource({
+        "Limits, 10, false",
+        "Limits, 20, true",
+        "Limits, 2000000, true",
+        "Interest, 10, false",
+        "Interest, 2000000, false"
+    })
+    void shouldSendALetterBackToItsConsumerOnly(RetentionPolicy retention, int bytes, boolean isPurged)
+            throws Exception {
         String stream = retention.name() + bytes;
         createStream(stream, retention);
         ConsumerContext failing = create(stream, "failing", "dead.>");
@@ -136,6 +143,9 @@ class StreamDeadLetterIT {
         MessageInfo letter = awaitLetter("dead." + stream + ".failing");
         assertThat(letter.getData()).isEqualTo(data);
         assertThat(letter.getHeaders().getFirst("Stanchion-Dead-Detail")).isEqualTo("no total");
+        if (isPurged) {
+            shop.purgeStream(stream);
+        }
         assertThat(run("resend", stream, "other", "--letters", "dead")).startsWith("sent 0 dead letters");
         assertThat(run("resend", stream, "failing"))
                 .startsWith("sent 1 dead letter in SHOP/dead back to consumer failing");
@@ -143,6 +153,7 @@ class StreamDeadLetterIT {
         Message again = failing.next(Timeouts.TIMEOUT);
         assertThat(again.getData()).isEqualTo(data);
         assertThat(again.getSubject()).isEqualTo(stream + ".a");
+        assertThat(again.getHeaders().getFirst("Nats-Msg-Id")).isEqualTo("1");
         shop.jetStream().publish(stream + ".marker", new byte[0]);
         assertThat(other.next(Timeouts.TIMEOUT).getSubject()).endsWith("marker");
         again.ackSync(Timeouts.TIMEOUT);
@@ -185,8 +196,13 @@ class StreamDeadLetterIT {
         createStream("late", RetentionPolicy.Limits);
         await().untilAsserted(() -> assertThat(run("explain", "many", "C")).contains("It has had 600 dead letters"));
         shop.deleteMessage("many", 7);
-        assertThat(run("resend", "many", "C"))
-                .contains("sent 599 dead letters", "skipped 1 of the letters", "could not be sent back: 1");
+        assertThat(run("resend", "many", "C")).contains("sent 600 dead letters");
+
+        shop.deleteConsumer("many", "C");
+        create("many", "C", "late.>");
+        assertThat(run("resend", "many", "C", "--letters", "late"))
+                .as("the new consumer has not reached message 7")
+                .contains("skipped 1 of the letters", "could not be sent back: 1");
     }
 
     @Test

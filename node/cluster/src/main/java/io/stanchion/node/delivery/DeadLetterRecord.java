@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -76,6 +77,23 @@ final class DeadLetterRecord {
                 ? withoutData
                 : new LargeMessageReference(original.dataId(), original.dataBytes(), RunRecordCursor.first(withoutData))
                         .toRun();
+    }
+
+    /** Fields 3 and 4 of the message of a letter. The resend has parsed this letter before, so it is valid. */
+    static ByteString originalOf(ByteString letter) {
+        try {
+            MsgProto fields = MsgProto.parseFrom(letter);
+            try (JsonParser origin = Json.FACTORY.createParser(fields.getReply())) {
+                origin.nextToken();
+                return MsgProto.newBuilder()
+                        .setReply(Json.readObject(origin).path("reply").asText())
+                        .setData(fields.getData())
+                        .build()
+                        .toByteString();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("a resent dead letter", e);
+        }
     }
 
     /** The reply subject, which may be long, is the first name that is left out. */

@@ -16,6 +16,7 @@ import io.stanchion.proto.command.DeadLettersProto;
 import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.delivery.DirtyConsumers;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
@@ -140,7 +141,7 @@ final class DeadLetters {
         int nameBytes = QualifiedName.of(channel).name().getBytes(StandardCharsets.UTF_8).length;
         long bytesMax = clients.to(channel).bus().payloadMaxBytes() - DeliverySize.max(0, 0, nameBytes);
         String client = clientOf.apply(message.subscription());
-        reader.read(message.channelId(), message.sequence(), message.sequence(), new MessageReader.ReferenceSink() {
+        read(message, new MessageReader.ReferenceSink() {
             @Override
             public void onMessage(long sequence, long timestampNanos, ByteString original) {
                 letter.setChannel(channel)
@@ -180,7 +181,7 @@ final class DeadLetters {
             return null;
         }
         List<ByteString> found = new ArrayList<>(1);
-        reader.read(message.channelId(), message.sequence(), message.sequence(), new MessageReader.ReferenceSink() {
+        read(message, new MessageReader.ReferenceSink() {
             @Override
             public void onMessage(long sequence, long timestampNanos, ByteString original) {
                 found.add(new StreamDeadLetter(original, null).toLetter(message, stream, timestampNanos));
@@ -207,6 +208,15 @@ final class DeadLetters {
                 .setSequence(message.sequence())
                 .setRecord(found.get(0))
                 .build();
+    }
+
+    private void read(ExhaustedMessage message, MessageReader.ReferenceSink sink) {
+        LetterReference earlier = dispatchers.letterOf(message);
+        if (earlier == null) {
+            reader.read(message.channelId(), message.sequence(), message.sequence(), sink);
+        } else {
+            DeadLetterReader.read(reader, earlier, sink);
+        }
     }
 
     /** On any thread. Also called if another node leads by then, so that each letter is logged. */

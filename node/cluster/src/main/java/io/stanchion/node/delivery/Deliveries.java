@@ -138,7 +138,13 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         this.inboxes = new SubscriberReconnectMonitor(clocks, tasks, prefetcher, ackDeadlines::isArmed);
         this.loop = new SendLoop(term, context, mailbox, mayDeliver);
         counters.onTermBegun(loop.large().memory());
-        this.stan = new StanDeliveries(loop, context, prefetcher, inboxes, dispatchers.prefetchReports());
+        this.stan = new StanDeliveries(
+                loop,
+                context,
+                prefetcher,
+                inboxes,
+                dispatchers.prefetchReports(),
+                (subscription, letter) -> mailbox.post(() -> dispatchers.onLetterDeleted(subscription, letter)));
         stan.prefetch().setEnabledForGroups(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
                 loop,
@@ -180,8 +186,10 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         } else if (effect instanceof Effect.FeatureLevelRaised raised) {
             dispatchers.onFeatureLevel(raised.level());
         } else if (effect instanceof Effect.MessagesResent resent) {
-            dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences());
-            withJetStream(consumers -> consumers.onResent(resent.consumer(), resent.index(), resent.sequences()));
+            counters.onResent(resent.sequences().size() + resent.copies());
+            dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());
+            withJetStream(consumers ->
+                    consumers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters()));
         } else if (effect instanceof JetStreamMemberLeft left) {
             withJetStream(consumers -> consumers.onMemberLeft(left.member(), left.isMoved()));
         } else {

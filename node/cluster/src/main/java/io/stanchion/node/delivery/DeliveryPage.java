@@ -11,12 +11,14 @@ import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.Varints;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.NotFetchedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
     private int redeliveryCount;
     private String channel = "";
     private @Nullable LargeMessage large;
+    private @Nullable LetterReference letter;
 
     DeliveryPage(MessageReader reader) {
         this.reader = reader;
@@ -66,6 +69,7 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
         if (bytes.length > 0
                 && channelId == delivery.channelId()
                 && wanted.equals(span)
+                && Objects.equals(letter, delivery.letter())
                 && redeliveryCount == delivery.redeliveryCount()) {
             return;
         }
@@ -73,13 +77,18 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
         clear();
         channelId = delivery.channelId();
         wanted = span;
+        letter = delivery.letter();
         redeliveryCount = delivery.redeliveryCount();
         channel = QualifiedName.of(delivery.channel()).name();
         channelField = channelField(channel);
         int likely = sizeBefore + sizeBefore / 8; // pages of one subscription are alike
         bytes = new byte[Math.max(BYTES_MIN, Math.min(likely, 2 * StanDeliveries.PAGE_BYTES))];
         try {
-            reader.read(channelId, first, last, this);
+            if (letter == null) {
+                reader.read(channelId, first, last, this);
+            } else {
+                DeadLetterReader.read(reader, letter, this);
+            }
         } catch (NotFetchedException miss) {
             clear(); // otherwise the rest would look deleted to the next caller
             throw miss;

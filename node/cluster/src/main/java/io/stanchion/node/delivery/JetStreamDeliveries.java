@@ -7,6 +7,7 @@ import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.SkippedMessages;
@@ -287,7 +288,17 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         }
     }
 
-    private static MessageReader.Sink sinkOf(RecordVisitor visitor) {
+    @Override
+    public boolean tryRead(LetterReference letter, RecordVisitor visitor) {
+        try {
+            DeadLetterReader.read(reader, letter, sinkOf(visitor));
+            return true;
+        } catch (NotFetchedException miss) {
+            return false;
+        }
+    }
+
+    private static MessageReader.ReferenceSink sinkOf(RecordVisitor visitor) {
         return new MessageReader.ReferenceSink() {
             @Override
             public void onMessage(long sequence, long timestampNanos, ByteString record) {

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.PrefetchProgressHandler;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,9 @@ final class StanDeliveries implements SendLoop.Sender {
     private final SubscriberReconnectMonitor inboxes;
     private final DeliveryTrace trace;
 
+    /** Receives the subscription, and the dead letter that a delivery has not found. */
+    private final BiConsumer<Long, LetterReference> onLetterDeleted;
+
     /** None is empty. Each waits for its turn, its client, the disk or a large message, or is {@link #backpressured}. */
     private final Map<Long, SubscriptionBacklog> backlogs = new HashMap<>();
 
@@ -50,7 +55,9 @@ final class StanDeliveries implements SendLoop.Sender {
             LeaderContext context,
             Prefetcher prefetcher,
             SubscriberReconnectMonitor inboxes,
-            PrefetchProgressHandler reports) {
+            PrefetchProgressHandler reports,
+            BiConsumer<Long, LetterReference> onLetterDeleted) {
+        this.onLetterDeleted = onLetterDeleted;
         this.loop = loop;
         this.clients = context.clients();
         this.counters = context.counters();
@@ -229,6 +236,10 @@ final class StanDeliveries implements SendLoop.Sender {
             loop.large().start(delivery.subscription(), owner, next, new LargeReceiver(backlog, delivery, bus));
             return;
         }
+        LetterReference letter = delivery.letter();
+        if (letter != null && page.count() == 0) {
+            onLetterDeleted.accept(delivery.subscription(), letter);
+        }
         Subject inbox = Subject.of(delivery.inbox());
         if (!StanSubjects.isInbox(inbox)) {
             backlog.advance(page.end(last), page.count(), page.bytes(page.count()));
@@ -250,7 +261,24 @@ final class StanDeliveries implements SendLoop.Sender {
     }
 
     private static PageLoader.Page pageOf(Delivery to, long first, long last) {
-        return new PageLoader.Page(to.account(), to.subscription(), to.channelId(), first, last);
+        LetterReference letter = to.letter();
+        return letter == null
+                ? new PageLoader.Page(to.account(), to.subscription(), to.channelId(), first, last)
+                : new PageLoader.Page(
+                        to.account(),
+                        to.subscription(),
+                        letter.getLettersId(),
+                        letter.getLetterSequence(),
+                        letter.getLetterSequence());
+    }
+
+    private long lastInMemory(Delivery delivery, long first, long last) {
+        LetterReference letter = delivery.letter();
+        if (letter == null) {
+            return reader.lastInMemory(delivery.channelId(), first, last);
+        }
+        long stored = letter.getLetterSequence();
+        return reader.lastInMemory(letter.getLettersId(), stored, stored) < stored ? first - 1 : last;
     }
 
     private static String userOf(Delivery delivery) {
@@ -309,7 +337,7 @@ final class StanDeliveries implements SendLoop.Sender {
      */
     private long lastReadable(SubscriptionBacklog backlog, long first, long last, boolean wasRequested) {
         Delivery delivery = backlog.first();
-        long inMemory = reader.lastInMemory(delivery.channelId(), first, last);
+        long inMemory = lastInMemory(delivery, first, last);
         if (inMemory >= first) {
             return inMemory;
         }

@@ -68,7 +68,7 @@ public final class StreamDeadLetter {
         return toRun(ByteString.copyFromUtf8(origin.target()), lines);
     }
 
-    /** Whether this is a valid letter of that consumer. Whoever may publish to its stream can store anything there. */
+    /** Whether this is a valid letter of that consumer. Any client with publish permission for the target stream can forge one. */
     public boolean isOf(String stream, String consumer) {
         ByteString subject = headers.value(OWN + "Subject");
         return headers.text(OWN + "Stream").equals(stream)
@@ -77,10 +77,11 @@ public final class StreamDeadLetter {
                 && subject.toStringUtf8().chars().noneMatch(c -> " \t\r\n".indexOf(c) >= 0);
     }
 
-    /** The sequence and the time of the original of this letter. */
+    /** The sequence, the time and the subject of the original of this letter. */
     public ResentLetter.Builder origin() {
         return ResentLetter.newBuilder()
                 .setSequence(number("Sequence"))
+                .setSubject(headers.value(OWN + "Subject"))
                 .setTimeNanos(TimerHeaders.parseTime(headers.text(OWN + "Time")));
     }
 

@@ -42,7 +42,9 @@ final class SubscriptionBacklog {
         if (before != null
                 && before.redeliveryCount() == delivery.redeliveryCount()
                 && before.gaps() == 0
-                && delivery.gaps() == 0) {
+                && delivery.gaps() == 0
+                && before.letter() == null
+                && delivery.letter() == null) {
             owed.remove(before.last());
             put(delivery.of(SequenceSpan.of(before.first(), delivery.last())));
         } else {

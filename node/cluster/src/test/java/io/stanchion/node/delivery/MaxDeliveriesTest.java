@@ -13,9 +13,11 @@ import io.stanchion.proto.command.DeadLettersReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.MemberChanged;
@@ -109,6 +111,34 @@ class MaxDeliveriesTest {
         leader.publishRefusal = Refusal.Code.NONE;
         assertThat(answerAll()).contains(CommandCase.DEAD_LETTERS);
         assertThat(received).hasSize(MESSAGES);
+    }
+
+    @Test
+    void shouldDeliverTrimmedMessagesFromTheirLettersAndDropThoseWithoutOne() {
+        leader.store(MESSAGES + 1, "{\"reply\":\"answers\"}", "letter");
+        List<MsgProto> received = leader.subscribe("inbox");
+        leader.perform(new MemberChanged(
+                new ConsumerState(1, 9, "orders", 3, 4, "billing", "", 3, 4_096),
+                new MemberState(1, 1, "inbox", "ack", 4, 30 * SECOND, true, false)));
+        leader.pass(SECOND);
+        LetterReference.Builder letter =
+                LetterReference.newBuilder().setLettersId(9).setTimeNanos(7);
+        LetterReferences letters = LetterReferences.of(List.of(
+                letter.setSequence(1).setLetterSequence(MESSAGES + 2).build(),
+                letter.setSequence(2).setLetterSequence(MESSAGES + 1).build()));
+
+        leader.perform(new Effect.MessagesResent(1, 1, List.of(1L, 2L, 3L), letters, 0));
+        leader.pass(SECOND);
+        leader.perform(new Effect.MessagesChanged(9, 3, 6));
+        leader.pass(SECOND);
+
+        assertThat(received)
+                .extracting(MsgProto::getSequence)
+                .as("5 takes the slot of 1")
+                .containsExactly(4L, 2L, 3L, 5L);
+        assertThat(received.get(1).getData().toStringUtf8()).isEqualTo("letter");
+        assertThat(received.get(1).getReply()).isEqualTo("answers");
+        assertThat(received.get(1).getTimestamp()).isEqualTo(7);
     }
 
     @Test

@@ -74,7 +74,7 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
                         describe(resent, missing) + "; then letter " + next + " was refused: "
                                 + JetStreamError.describe(reply.getError()));
             }
-            // Little is proposed in vain while the consumer has no room.
+            // Commands shrink while the consumer has no room, because rejected letters still take space in the log.
             boolean hasRoom = next > command.getLast();
             lettersMax = Math.min(Resending.LETTERS_MAX, hasRoom ? 2 * lettersMax : reply.getResent() + 1);
             if (!hasRoom) {
@@ -100,7 +100,7 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
                         ? ""
                         : "; skipped " + missing.getCount() + " of the letters " + missing.getMin() + " to "
                                 + missing.getMax()
-                                + ", whose originals are deleted or do not fit the consumer; \"stanchion peek\" shows their data");
+                                + ", which do not fit the position or the filter of the consumer; \"stanchion peek\" shows their data");
     }
 
     private boolean hasTime() {
@@ -144,7 +144,7 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
         ResentLetter.Builder letter = isFull() ? null : plan.decoder().decode(record, large);
         if (letter != null) {
             command.addLetters(letter.setLetterSequence(sequence));
-            bytes += letter.getRecord().size();
+            bytes += letter.getRecord().size() + letter.getSubject().size();
         }
     }
 }

@@ -264,6 +264,14 @@ final class MetricsPage {
                 "stanchion_streaming_redelivered_messages",
                 "Of the messages delivered, those that had been delivered before",
                 () -> node.streaming().redeliveriesOut());
+        deadLetters(node);
+        registry.register(new LatencyCollector(
+                "stanchion_streaming_publish_seconds",
+                "From the arrival of a publish at this node to its acknowledgement",
+                node.streaming().publishLatency()));
+    }
+
+    private void deadLetters(NodeView node) {
         counter(
                 "stanchion_streaming_dead_letters",
                 "Messages that were delivered too often while this node led, and became dead letters",
@@ -277,13 +285,13 @@ final class MetricsPage {
                 "Failed attempts to store a dead letter of either protocol while this node led",
                 () -> node.streaming().refusedDeadLetters());
         counter(
+                "stanchion_dead_letters_resent",
+                "Dead letters of either protocol that were sent back while this node led",
+                () -> node.streaming().resentDeadLetters());
+        counter(
                 "stanchion_streaming_discarded_messages",
                 "Messages that reached the delivery limit while this node led, and were dropped without a dead letter",
                 () -> node.streaming().discarded());
-        registry.register(new LatencyCollector(
-                "stanchion_streaming_publish_seconds",
-                "From the arrival of a publish at this node to its acknowledgement",
-                node.streaming().publishLatency()));
     }
 
     private void memory(String name, String what, Function<MemoryStatus, MemoryStatus.Part> part) {

@@ -45,7 +45,7 @@ final class MirrorMessageWriter {
         this.messages = new WaitingReader(messages, this::tryAwait);
     }
 
-    /** A transaction waits in vain only once, for a second. Then it continues with the channels that need no object storage. */
+    /** After one fetch has timed out (one second), a transaction continues only with the channels that need no object storage. */
     private boolean tryAwait(NotFetchedException miss) {
         if (mayFetch) {
             bytesLeft -= FETCH_BYTES;

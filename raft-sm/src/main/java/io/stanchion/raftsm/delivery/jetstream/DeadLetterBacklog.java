@@ -254,7 +254,8 @@ final class DeadLetterBacklog implements DeadLetterSource {
 
     void addTo(ConsumerActivity.Builder activity) {
         if (state.record().hasDeadLetters()) {
-            activity.setDeadLetters(state.record().getDeadLetters().toBuilder().clearReopened());
+            activity.setDeadLetters(
+                    state.record().getDeadLetters().toBuilder().clearReopened().clearReferences());
         }
         if (!problem.isEmpty() && !isEmpty()) {
             activity.setDeadLetterProblem(subject() + ": " + problem);

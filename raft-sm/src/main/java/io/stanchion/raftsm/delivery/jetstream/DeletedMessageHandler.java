@@ -39,7 +39,8 @@ record DeletedMessageHandler(
         if (!member.pending().hasAny(removed.first(), removed.last())) {
             return;
         }
-        SequenceRanges deleted = removed.ranges(SubjectFilter.ALL, removed.first(), removed.last());
+        SequenceRanges deleted =
+                member.letters().excludeFrom(removed.ranges(SubjectFilter.ALL, removed.first(), removed.last()));
         if (cause == StreamChange.Cause.LIMITS || cause == StreamChange.Cause.DELETE) {
             List<Range> pending = new ArrayList<>();
             for (int i = 0; i < deleted.ranges(); i++) {
@@ -58,13 +59,13 @@ record DeletedMessageHandler(
 
     /** Without memory for the gaps, a deleted message stays pending until it is due. */
     void drop(SequenceRanges deleted) {
-        if (member.pending().settle(deleted, member.rangeLimits()::maySplit) > 0) {
+        if (member.pending().settle(member.letters().excludeFrom(deleted), member.rangeLimits()::maySplit) > 0) {
             member.markChanged();
         }
     }
 
     void dropBelow(long firstStored) {
-        if (member.pending().dropBelow(firstStored)) {
+        if (member.letters().dropBelow(member.pending(), firstStored)) {
             member.markChanged();
         }
         exhausted.dropBelow(firstStored);

@@ -14,6 +14,7 @@ import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.SequenceInfo;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -250,8 +251,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     /** The log has made these messages pending again. */
-    void onResent(long index, List<Long> sequences) {
-        member.reopen(index, sequences);
+    void onResent(long index, List<Long> sequences, LetterReferences letters) {
+        member.reopen(index, sequences, letters);
         if (order != null) {
             sequences.forEach(order::onResent);
         }

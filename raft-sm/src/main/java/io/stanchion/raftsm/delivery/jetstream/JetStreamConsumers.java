@@ -15,6 +15,7 @@ import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -187,10 +188,10 @@ public final class JetStreamConsumers {
     }
 
     /** Does nothing for a durable of NATS Streaming, whose member has another ID. */
-    public void onResent(long consumer, long index, List<Long> sequences) {
+    public void onResent(long consumer, long index, List<Long> sequences, LetterReferences letters) {
         JetStreamConsumer demand = find(consumer);
         if (demand != null) {
-            demand.onResent(index, sequences);
+            demand.onResent(index, sequences, letters);
         }
     }
 

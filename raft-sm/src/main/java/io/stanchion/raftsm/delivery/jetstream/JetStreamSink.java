@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.util.Map;
@@ -69,6 +70,9 @@ public interface JetStreamSink {
      * @return how far the read has come; less than {@code last} if the next message is offloaded, and needs a {@link #load}
      */
     long read(long channelId, long first, long last, RecordVisitor visitor);
+
+    /** Reads a message from its dead letter, unless the letter is deleted. Returns false if the letter is offloaded, and needs a {@link #load}. */
+    boolean tryRead(LetterReference letter, RecordVisitor visitor);
 
     /**
      * Returns false if the data of a large message must first come from object storage. Then the member waits, as after a {@link #load}. With

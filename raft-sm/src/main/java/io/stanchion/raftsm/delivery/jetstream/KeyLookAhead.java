@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import static io.stanchion.raftsm.delivery.state.PendingMessages.HELD;
 
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
@@ -136,7 +137,8 @@ final class KeyLookAhead {
     private void onKeys(Map<Long, String> keys) {
         for (long sequence : scanned.subList(0, Math.min(scanned.size(), room()))) {
             Range range = pending.rangeContaining(sequence);
-            String key = keys.get(sequence);
+            LetterReference letter = member.letters().get(sequence);
+            String key = letter == null ? keys.get(sequence) : letter.getKey();
             if (range == null || key == null) {
                 pending.settle(SequenceRanges.of(sequence, sequence), () -> true);
                 member.markChanged();

@@ -15,7 +15,7 @@ public record KeyScan(long channelId, List<Integer> tokens, List<Long> sequences
     private static final int KEY_CHARS_MAX = 100;
 
     /** A token that the subject does not have counts as empty. */
-    public String keyOf(ByteString subject) {
+    public static String keyOf(List<Integer> tokens, ByteString subject) {
         String whole = subject.toStringUtf8();
         String[] parts = whole.split("\\.", -1);
         StringJoiner joined = new StringJoiner(".");
@@ -23,8 +23,11 @@ public record KeyScan(long channelId, List<Integer> tokens, List<Long> sequences
             joined.add(token <= 0 ? whole : token <= parts.length ? parts[token - 1] : "");
         }
         String key = joined.toString();
-        return key.length() <= KEY_CHARS_MAX
-                ? key
-                : key.substring(0, KEY_CHARS_MAX) + "..." + Integer.toHexString(key.hashCode());
+        if (key.length() <= KEY_CHARS_MAX) {
+            return key;
+        }
+        // A key may be stored as UTF-8, which cannot encode half of a surrogate pair.
+        int end = Character.isLowSurrogate(key.charAt(KEY_CHARS_MAX)) ? KEY_CHARS_MAX - 1 : KEY_CHARS_MAX;
+        return key.substring(0, end) + "..." + Integer.toHexString(key.hashCode());
     }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.delivery.PrefetchBuffer;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -200,10 +201,16 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     }
 
     private void redeliver(Range range) {
-        wanted = range.span().take(range.first(), Math.min(allowance(), READ_SEQUENCES_MAX));
+        long last = Math.min(range.last(), member.letters().lastOfRead(range.first()));
+        wanted = range.span().part(range.first(), last).take(range.first(), Math.min(allowance(), READ_SEQUENCES_MAX));
         deliveries = range.redeliveries() + (range.isQueued() ? 0 : 1);
         following = undelivered();
-        read(wanted.first(), wanted.last(), range.last());
+        LetterReference letter = member.letters().get(range.first());
+        if (letter == null) {
+            read(wanted.first(), wanted.last(), last);
+        } else {
+            readLetter(letter);
+        }
         if (lastDone >= range.first()) {
             member.pending().remove(range.first(), lastDone); // the others are deleted
             redelivered.takeAll().forEach(member.pending()::add);
@@ -258,9 +265,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         lastDone = first - 1;
         long readable = sink.lastInMemory(member.channelId(), first, last);
         if (readable < first && !isLoaded) {
-            isLoaded = true;
-            isStopped = true;
-            sink.load(member.id(), member.channelId(), first, loadUntil);
+            stopForLoad(member.channelId(), first, loadUntil);
             return;
         }
         isLoaded = false;
@@ -276,6 +281,30 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             averageBytes = (int) Math.max(1, (bytesBefore - bytesLeft) / (parts.sequences.last() - sequenceBefore));
             deliveredNanos = nowNanos;
         }
+    }
+
+    /** Like {@link #read}, for one message whose original is deleted. */
+    private void readLetter(LetterReference letter) {
+        long stored = letter.getLetterSequence();
+        lastDone = letter.getSequence() - 1;
+        lastRead = lastDone;
+        boolean mayRead = isLoaded || sink.lastInMemory(letter.getLettersId(), stored, stored) >= stored;
+        isLoaded = false;
+        if (!mayRead || !sink.tryRead(letter, this)) {
+            stopForLoad(letter.getLettersId(), stored, stored);
+        } else if (lastRead < letter.getSequence()) {
+            sink.requireDeleted(letter.getLettersId(), stored, stored);
+            lastDone = letter.getSequence();
+        } else if (!isStopped) {
+            lastDone = letter.getSequence();
+            deliveredNanos = nowNanos;
+        }
+    }
+
+    private void stopForLoad(long channelId, long first, long last) {
+        isLoaded = true;
+        isStopped = true;
+        sink.load(member.id(), channelId, first, last);
     }
 
     /** The store cannot tell a deleted message from a lost one, and a consumer must not pass a lost one. */

@@ -15,6 +15,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
  * @param sourceId the channel that has the messages; another one than {@code channelId} for a view
  * @param deleted single messages that are not stored any more
  * @param isPaused its subscribers get nothing
+ * @param letters the pending messages that are read from their dead letters
  */
 public record ConsumerState(
         long id,
@@ -29,7 +30,8 @@ public record ConsumerState(
         BudgetOwner owner,
         long sourceId,
         SequenceRanges deleted,
-        boolean isPaused) {
+        boolean isPaused,
+        LetterReferences letters) {
     /** A consumer that no client owns, of a channel that has all its messages itself. */
     public ConsumerState(
             long id,
@@ -54,7 +56,8 @@ public record ConsumerState(
                 BudgetOwner.adminOf(channel),
                 channelId,
                 SequenceRanges.EMPTY,
-                false);
+                false,
+                LetterReferences.NONE);
     }
 
     /**

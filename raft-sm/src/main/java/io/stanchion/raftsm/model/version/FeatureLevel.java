@@ -62,6 +62,9 @@ public final class FeatureLevel {
     /** Old messages may move to object storage. */
     public static final int TIERED_STORAGE = 10;
 
+    /** A dead letter can be sent back after its original was deleted. */
+    public static final int LETTER_REFERENCES = 11;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -76,7 +79,8 @@ public final class FeatureLevel {
                 "0.1.0 with the features of NATS 2.15",
                 "0.1.0 with mapping functions",
                 "0.1.0 with order per key",
-                "0.1.0 with tiered storage");
+                "0.1.0 with tiered storage",
+                "0.1.0 with resends of deleted messages");
     }
 
     /** The level that a command needs, if it is not the first one. */
