@@ -23,6 +23,7 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.record.LetterReference;
 import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.MoveConsumerProto;
@@ -394,6 +395,12 @@ final class JetStreamScript implements JetStreamSink {
     @Override
     public long firstUnsent(long member, SequenceSpan messages) {
         return 0;
+    }
+
+    @Override
+    public boolean tryRead(LetterReference letter, RecordVisitor visitor) {
+        visitor.onRecord(letter.getSequence(), 0, ByteString.EMPTY, null);
+        return true;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.SequenceInfo;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -250,8 +251,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     /** The log has made these messages pending again. */
-    void onResent(long index, List<Long> resent) {
-        member.reopen(index, resent);
+    void onResent(long index, List<Long> resent, LetterReferences letters) {
+        member.reopen(index, resent, letters);
         resent.forEach(sequence -> deadLetters.onResent(sequence, sequences.last()));
         if (order != null) {
             resent.forEach(order::onResent);
