@@ -50,7 +50,9 @@ final class StanAuthorizer {
     }
 
     private boolean mayPublishInJetStream(Permissions user, String channel) {
-        if (!exposed.isExposed(channel)) {
+        if (deniesOriginOf(user.publish(), channel)) {
+            return false;
+        } else if (!exposed.isExposed(channel)) {
             return true;
         }
         Subject subject = Subject.of(channel);
@@ -62,9 +64,9 @@ final class StanAuthorizer {
     private boolean mayPublishInStreaming(Permissions user, String channel) {
         ChannelPermissions channels = user.channels();
         if (channels == null) {
-            return user.publish().permits(Subject.of(publishes + channel));
+            return authorize(user.publish(), publishes, channel, null);
         }
-        return authorize(channels.publish(), channel, null);
+        return authorize(channels.publish(), "", channel, null);
     }
 
     /** @param queueGroup empty for none */
@@ -112,15 +114,20 @@ final class StanAuthorizer {
         if (channels == null) {
             return user.publish().permits(subscribes);
         }
-        return authorize(channels.subscribe(), channel, queueGroup.isEmpty() ? null : Subject.of(queueGroup));
+        return authorize(channels.subscribe(), "", channel, queueGroup.isEmpty() ? null : Subject.of(queueGroup));
     }
 
-    /** A dead letter is a copy of a message, so the denial of a channel also covers the channels that receive its dead letters. */
-    private boolean authorize(SubjectRules rules, String channel, @Nullable Subject group) {
-        return rules.permits(Subject.of(channel), group)
+    /**
+     * The denial of a channel also covers the channels that receive its dead letters. A letter is a copy of a message, and a resend can deliver
+     * a forged one.
+     *
+     * @param prefix what precedes the name of a channel in these rules
+     */
+    private boolean authorize(SubjectRules rules, String prefix, String channel, @Nullable Subject group) {
+        return rules.permits(Subject.of(prefix + channel), group)
                 && (rules.deny().isEmpty()
                         || deadLetters.of(channel).stream()
-                                .noneMatch(origin -> rules.deniesAnyOf(Subject.of(origin), group)));
+                                .noneMatch(origin -> rules.deniesAnyOf(Subject.of(prefix + origin), group)));
     }
 
     boolean mayUseAll(Permissions user, Subject pattern) {

@@ -93,6 +93,15 @@ class StanAuthorizerTest {
     }
 
     @Test
+    void shouldRefuseAForgedLetterOfAChannelWhosePublishSubjectIsDenied() {
+        Permissions user = subjects(deny("_STAN.pub.*.secret"), ALL);
+
+        assertThat(rights.mayPublish(user, "dead.secret")).isFalse();
+        assertThat(rights.mayPublish(user, "failed")).isFalse();
+        assertThat(rights.mayPublish(user, "dead.orders")).isTrue();
+    }
+
+    @Test
     void shouldReserveClientIdsForThoseWhoMayUseThem() {
         Permissions shop = clientIds(allow("shop"));
         assertThat(List.of("shop", "shop-7f9c-2")).allMatch(id -> StanAuthorizer.mayUse(shop, id));

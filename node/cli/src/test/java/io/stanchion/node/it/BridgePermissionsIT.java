@@ -205,6 +205,8 @@ class BridgePermissionsIT {
 
         assertThatThrownBy(() -> ClusterTestBase.publish(classic, "alarms", "forged"))
                 .hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> ClusterTestBase.publish(classic, "dead.alarms", "forged"))
+                .hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> classic.subscribe("salaries", new Received())).hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> classic.subscribe("dead.salaries", new Received()))
                 .hasMessageContaining(REFUSED);
