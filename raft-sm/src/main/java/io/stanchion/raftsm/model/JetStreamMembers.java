@@ -175,10 +175,9 @@ public final class JetStreamMembers implements StreamConsumers {
         successor.consumer().setLetterReferences(letters);
         for (LetterReference letter : letters) {
             long sequence = letter.getSequence();
-            PendingMessages.Range range =
-                    Objects.requireNonNull(successor.pending().rangeContaining(sequence));
+            PendingMessages.Range range = successor.pending().rangeContaining(sequence);
             // The leader drops inferred messages that the stream does not have.
-            if (ScanRequest.isInferred(range)) {
+            if (range != null && ScanRequest.isInferred(range)) {
                 successor.pending().remove(sequence, sequence);
                 successor.pending().add(range.part(sequence, sequence).redelivered(now, 0));
             }
