@@ -26,6 +26,9 @@ final class JetStreamAckHandler {
     /** After the consumer: deliveries, stream sequence, consumer sequence, timestamp and pending messages. */
     private static final int NUMBERS = 5;
 
+    /** The timestamp is not used, so it has no limit. A forged dead letter can give a message any timestamp. */
+    private static final int TIMESTAMP_INDEX = 3;
+
     private static final int CACHED_NAMES = 8;
 
     private final JetStreamContext context;
@@ -96,7 +99,7 @@ final class JetStreamAckHandler {
                 index++;
             } else if (digit < 0 || digit > 9 || numbers[index] > (Long.MAX_VALUE - 9) / 10) {
                 return false;
-            } else {
+            } else if (index != TIMESTAMP_INDEX) {
                 numbers[index] = 10 * numbers[index] + digit;
             }
         }

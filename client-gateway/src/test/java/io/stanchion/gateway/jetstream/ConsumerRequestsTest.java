@@ -215,6 +215,16 @@ class ConsumerRequestsTest {
     }
 
     @Test
+    void shouldAcceptAnAckWithTheLargestTimestampButNotWithTheLargestSequence() throws Exception {
+        inOneIteration(() -> {
+            js.send(ROOT, "$JS.ACK.S.C.1.4.1." + Long.MAX_VALUE + ".0", null, "", "");
+            js.send(ROOT, "$JS.ACK.S.C.1." + Long.MAX_VALUE + ".1.1.0", null, "", "");
+        });
+
+        assertThat(requests()).extracting(ConsumerRequest::getAckedList).containsExactly(List.of(4L, 0L));
+    }
+
+    @Test
     void shouldAcceptTheLongFormOfAnAckOnlyForItsDomainAndWithinThePermissions() throws Exception {
         PublishingClient ann = JetStreamFixture.user("ann", "$JS.ACK.*.D.>", "_INBOX.>");
         inOneIteration(() -> {
