@@ -45,7 +45,7 @@ class StreamDeadLetterTest {
                 .isEqualTo(ResentLetter.newBuilder()
                         .setSequence(17)
                         .setTimeNanos(5)
-                        .setSubject("s.a")
+                        .setSubject(ByteString.copyFromUtf8("s.a"))
                         .build());
         assertThat(parsed.toCopy())
                 .isEqualTo(RunRecordCursor.of(
