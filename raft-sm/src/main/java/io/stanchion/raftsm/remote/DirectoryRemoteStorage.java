@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -82,6 +83,17 @@ public final class DirectoryRemoteStorage implements RemoteStorage {
             checkRoot();
             throw e;
         }
+    }
+
+    @Override
+    public boolean startsWith(String key, byte[] content) throws IOException {
+        for (int offset = 0; offset < content.length; offset += COMPARED_BYTES) {
+            int length = Math.min(COMPARED_BYTES, content.length - offset);
+            if (!Arrays.equals(get(key, offset, length), 0, length, content, offset, offset + length)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.stanchion.raftsm.remote;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
-import java.util.Arrays;
 
 /**
  * Objects below one location: a prefix in an S3 bucket, or a directory. {@code toString} names the location, and has no secrets.
@@ -42,15 +41,7 @@ public interface RemoteStorage extends AutoCloseable {
      *
      * @throws IOException as {@link #get} does
      */
-    default boolean startsWith(String key, byte[] content) throws IOException {
-        for (int offset = 0; offset < content.length; offset += COMPARED_BYTES) {
-            int length = Math.min(COMPARED_BYTES, content.length - offset);
-            if (!Arrays.equals(get(key, offset, length), 0, length, content, offset, offset + length)) {
-                return false;
-            }
-        }
-        return true;
-    }
+    boolean startsWith(String key, byte[] content) throws IOException;
 
     /** Visits all objects whose keys start with the prefix, in no particular order. */
     void list(String prefix, Visitor visitor) throws IOException;

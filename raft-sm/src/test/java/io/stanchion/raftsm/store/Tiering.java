@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -178,6 +179,11 @@ final class Tiering implements AutoCloseable {
         public byte[] get(String key, long offset, int length) throws IOException {
             beforeStep.run();
             return returnsWrongBytes ? new byte[length] : storage.get(key, offset, length);
+        }
+
+        @Override
+        public boolean startsWith(String key, byte[] content) throws IOException {
+            return Arrays.equals(get(key, 0, content.length), content);
         }
 
         @Override
