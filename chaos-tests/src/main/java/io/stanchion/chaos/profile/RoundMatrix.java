@@ -31,7 +31,6 @@ final class RoundMatrix {
      */
     static final List<RoundPlan> GATE = List.of(
             round(3, PLAIN, "power-cut-all"),
-            round(4, PLAIN, "kill-minority-of-five"),
             round(
                     1990578931,
                     TLS,

@@ -2,13 +2,16 @@ package io.stanchion.chaos.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** The command of the README. */
+@InSuite(Suite.PACKAGING)
 class DemoIT {
     @Test
     void shouldPassOnThreeFreePorts() {

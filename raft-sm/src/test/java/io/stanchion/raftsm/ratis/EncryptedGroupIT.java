@@ -12,6 +12,8 @@ import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.cipher.Plaintext;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@InSuite(Suite.MODES)
 class EncryptedGroupIT {
     private static final DataKey KEY = DataKey.derive("a passphrase", "orders", Aead.AES, 1);
     private static final Encryption AES = Encryption.with(KEY);

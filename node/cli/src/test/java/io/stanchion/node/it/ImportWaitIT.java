@@ -14,7 +14,9 @@ import io.nats.client.Connection;
 import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.cli.command.ImportCommand;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,6 +36,7 @@ import picocli.CommandLine;
 
 /** With {@code wait_for_import}, no client is served until an import has ended. */
 @Execution(CONCURRENT)
+@InSuite(Suite.OPERATIONS)
 class ImportWaitIT {
     /** Has two channels. The last message of "orders" is 12. */
     private static final Path STORE = Path.of("src", "test", "resources", "old-stores", "plain");

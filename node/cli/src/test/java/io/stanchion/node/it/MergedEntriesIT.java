@@ -13,6 +13,8 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.stanchion.node.storage.LogSalvage;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A failover while the leader merges the batches of busy gateways. Each node has its own publishers and its own subject. */
+@InSuite(Suite.FAILOVER)
 class MergedEntriesIT {
     private static final int PUBLISHERS_PER_NODE = 4;
     private static final int ENTRIES_PER_LEADER = 10;

@@ -23,6 +23,8 @@ import io.stanchion.raftsm.store.CheckpointStaging;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A checkpoint's way from the leader's database to another node. */
+@InSuite(Suite.FAILOVER)
 class CheckpointTransferIT {
     private static final LogPosition END = new LogPosition(3, 20);
     private static final int CHUNK_BYTES = 256 << 10;

@@ -7,6 +7,8 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One row that the database refuses, or one read that takes too long, would stop all later messages. */
+@InSuite(Suite.MODES)
 class MessageCopierIT {
     private TestDatabase database;
     private SqlConnection connection;

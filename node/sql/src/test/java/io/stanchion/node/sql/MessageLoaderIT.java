@@ -8,6 +8,8 @@ import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test begins with two runs in both the database and the replica: 1a 2a, and 3b 4b. */
+@InSuite(Suite.MODES)
 class MessageLoaderIT {
     private static final ChannelRow ORDERS = new ChannelRow(1, "orders", 0, 0, 0, 0);
 
