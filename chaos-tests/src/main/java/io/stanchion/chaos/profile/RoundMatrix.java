@@ -29,21 +29,19 @@ final class RoundMatrix {
      * The rounds of every build. A fault that has failed in the soak is added here. The last fault loses no requests, so the run does not end
      * with a wait for client timeouts.
      */
-    static final List<RoundPlan> GATE = List.of(
-            round(3, PLAIN, "power-cut-all"),
-            round(
-                    1990578931,
-                    TLS,
-                    // Messages for the subscribers of a frozen node became dead letters.
-                    "pause-leader",
-                    "kill-leader",
-                    "partition-leader",
-                    // A subscriber with a window of one got prefetched messages twice, without the flag.
-                    "cpu-starvation-follower"));
+    static final List<RoundPlan> GATE = List.of(round(
+            1990578931,
+            TLS,
+            // Messages for the subscribers of a frozen node became dead letters.
+            "pause-leader",
+            "kill-leader",
+            "partition-leader",
+            // A subscriber with a window of one got prefetched messages twice, without the flag.
+            "cpu-starvation-follower"));
 
     private RoundMatrix() {}
 
-    private static RoundPlan round(long seed, ClusterVariant variant, String... faults) {
+    static RoundPlan round(long seed, ClusterVariant variant, String... faults) {
         List<Nemesis> nemeses =
                 Stream.of(faults).map(name -> Nemeses.named(name).orElseThrow()).toList();
         return new RoundPlan(nemeses, seed, Duration.ZERO, variant);

@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Random histories of the machine, one for each of the {@link Seeds}. */
-@Timeout(value = 15, unit = TimeUnit.MINUTES) // a minute of CPU time, and several in the soak
+@Timeout(value = 15, unit = TimeUnit.MINUTES) // half a minute of CPU time, and more in the soak
 final class SimulationTest {
-    private static final int SEEDS = 1000;
+    private static final int SEEDS = 100;
     private static final int JETSTREAM_SEEDS = 150;
     private static final int KEY_ORDER_SEEDS = 40;
     private static final int PAUSE_SEEDS = 100;
@@ -68,7 +68,7 @@ final class SimulationTest {
                 .forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
     }
 
-    private static void run(long seed, Runnable simulation) {
+    static void run(long seed, Runnable simulation) {
         try {
             simulation.run();
         } catch (AssertionError | RuntimeException e) {

@@ -9,9 +9,11 @@ import io.nats.client.Nats;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.node.config.AccountServerConfig;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TestAccountServer;
 import io.stanchion.testkit.TestOperator;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.parallel.Execution;
 
 /** Nodes that fetch their accounts from an account server. */
 @Execution(CONCURRENT)
+@InSuite(Suite.OPERATIONS)
 class AccountServerIT {
     @Test
     void shouldFetchAnAccountAtItsFirstLoginAndRevokeItsUsersOnAllNodes() throws Exception {

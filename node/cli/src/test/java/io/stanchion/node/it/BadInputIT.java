@@ -10,7 +10,9 @@ import io.stanchion.proto.stan.CloseResponse;
 import io.stanchion.proto.stan.ConnectResponse;
 import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.SubscriptionResponse;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever an unauthenticated client sends, the node answers as the NATS client protocol requires, and keeps serving other clients. */
+@InSuite(Suite.STREAMING)
 class BadInputIT extends ClusterTestBase {
     private static final byte[] GARBAGE = "dummy".getBytes(US_ASCII);
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.parallel.Execution;
 
 /** Three nodes with streaming in two accounts, whose clients use the same names for everything. */
 @Execution(CONCURRENT)
+@InSuite(Suite.STREAMING)
 class StreamingAccountsIT {
     private static final String ACCOUNTS = """
             accounts {

@@ -8,6 +8,8 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
 import java.util.List;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One account sends far more than the queue between two healthy nodes holds. */
+@InSuite(Suite.FAILOVER)
 class MeshFloodIT {
     private static final MeshSettings SETTINGS = new MeshSettings(1 << 20, Timeouts.TIMEOUT.toMillis(), Account.GLOBAL);
     private static final int MESSAGES = 500;
