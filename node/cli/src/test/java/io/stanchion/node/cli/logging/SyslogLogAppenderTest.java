@@ -17,6 +17,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -115,6 +116,23 @@ class SyslogLogAppenderTest {
     }
 
     @Test
+    void shouldSendLinesOverOneTcpConnection() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(TIMEOUT_MILLIS);
+            start(Network.TCP, "127.0.0.1:" + server.getLocalPort());
+            log(Level.INFO, "first");
+            log(Level.INFO, "second");
+
+            try (Socket client = server.accept()) {
+                client.setSoTimeout(TIMEOUT_MILLIS);
+                BufferedReader lines = reader(client.getInputStream());
+                assertThat(lines.readLine()).endsWith(SOURCE + "STREAM: first");
+                assertThat(lines.readLine()).endsWith(SOURCE + "STREAM: second");
+            }
+        }
+    }
+
+    @Test
     void shouldUseTheTerminalUntilTheServerIsThere(@TempDir Path directory) throws IOException {
         Path path = directory.resolve("log");
         start(Network.UNIX, path.toString());
@@ -134,10 +152,16 @@ class SyslogLogAppenderTest {
         }
     }
 
+    /**
+     * The warning waits behind a full queue, 800 KB of messages. A Unix socket buffers about 200 KB, so the warning is still queued when the
+     * server closes. A TCP socket may buffer 4 MB, and the warning with them.
+     */
     @Test
-    void shouldDropLinesInsteadOfWaitingForAServerThatDoesNotRead() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            start(Network.TCP, "127.0.0.1:" + server.getLocalPort());
+    void shouldDropLinesInsteadOfWaitingForAServerThatDoesNotRead(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("log");
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(path), 1);
+            start(Network.UNIX, path.toString());
             String text = "x".repeat(10_000);
             for (int i = 0; i < 4_000; i++) {
                 log(Level.INFO, text);
