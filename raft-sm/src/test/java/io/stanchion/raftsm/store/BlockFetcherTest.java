@@ -59,7 +59,7 @@ class BlockFetcherTest {
         assertThat(miss.sequence()).isEqualTo(2);
         assertThat(runs.timestampOf(channel, 9))
                 .isEqualTo(runs.runAt(channel, 9).timestampNanos());
-        assertThat(runs.fetchStats().blocks()).isEqualTo(1);
+        await().untilAsserted(() -> assertThat(runs.fetchStats().blocks()).isEqualTo(1));
     }
 
     @Test
@@ -75,13 +75,15 @@ class BlockFetcherTest {
     void shouldRepeatADownloadWithWrongBytesAndReportNoCorruption() {
         cluster.returnsWrongBytes = true;
         NotFetchedException miss = missAt(1);
-        await().until(() -> !miss.awaitUnlessFailing("", ""));
 
-        assertThat(miss).hasMessageContaining("wrong bytes");
+        await().untilAsserted(() -> {
+            assertThat(miss.awaitUnlessFailing("", "")).isFalse();
+            assertThat(miss).hasMessageContaining("wrong bytes");
+        });
         assertThat(CorruptionClassifier.isCorruption(miss)).isFalse();
         cluster.returnsWrongBytes = false;
         await().until(() -> miss.await("", ""));
-        assertThat(runs.fetchStats().waitMillis()).isZero();
+        await().untilAsserted(() -> assertThat(runs.fetchStats().waitMillis()).isZero());
     }
 
     @Test

@@ -207,8 +207,9 @@ class BridgePermissionsIT {
                 .hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> ClusterTestBase.publish(classic, "dead.alarms", "forged"))
                 .hasMessageContaining(REFUSED);
-        assertThatThrownBy(() -> classic.subscribe("salaries", new Received())).hasMessageContaining(REFUSED);
-        assertThatThrownBy(() -> classic.subscribe("dead.salaries", new Received()))
+        assertThatThrownBy(() -> ClusterTestBase.subscribe(classic, "salaries", ClusterTestBase.options()))
+                .hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> ClusterTestBase.subscribe(classic, "dead.salaries", ClusterTestBase.options()))
                 .hasMessageContaining(REFUSED);
         Received other = ClusterTestBase.subscribe(classic, "other", ClusterTestBase.options());
         ClusterTestBase.publish(classic, "other", "allowed");
@@ -221,7 +222,8 @@ class BridgePermissionsIT {
         StreamingConnection classic = streaming("classic");
         StreamingConnection viewer = streaming("viewer");
 
-        assertThatThrownBy(() -> classic.subscribe("viewed.eu", new Received())).hasMessageContaining(REFUSED);
+        assertThatThrownBy(() -> ClusterTestBase.subscribe(classic, "viewed.eu", ClusterTestBase.options()))
+                .hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> ClusterTestBase.publish(classic, "viewed.eu", "forged"))
                 .hasMessageContaining(REFUSED);
         assertThatThrownBy(() -> ClusterTestBase.publish(viewer, "viewed.us", "forged"))

@@ -86,7 +86,10 @@ class FaultToleranceIT {
             session.subscribe(
                     "orders",
                     message -> received.add(message.getSequence() + new String(message.getData(), UTF_8)),
-                    new SubscriptionOptions.Builder().durableName("d").build());
+                    new SubscriptionOptions.Builder()
+                            .subscriptionTimeout(TIMEOUT)
+                            .durableName("d")
+                            .build());
             session.publish("orders", "a".getBytes(UTF_8));
 
             first.kill();

@@ -146,7 +146,7 @@ class ImportIT {
 
             // There is still room for one channel.
             clients.open("alice", cluster.awaitLeader())
-                    .subscribe("orders", new Received())
+                    .subscribe("orders", new Received(), options().build())
                     .close();
             assertThat(command(cluster, STORE, "--drop-over-limits"))
                     .as(out.toString())

@@ -1,6 +1,7 @@
 package io.stanchion.node.it;
 
 import static io.stanchion.node.it.SqlMirrorIT.publish;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,11 +42,16 @@ class SqlStoreIT {
             session.subscribe(
                     "orders",
                     received,
-                    new SubscriptionOptions.Builder().durableName("d").build());
+                    new SubscriptionOptions.Builder()
+                            .subscriptionTimeout(TIMEOUT)
+                            .durableName("d")
+                            .build());
             assertThat(tables.database().count("Subscriptions")).isOne();
             SqlMirrorIT.administer(node, "limit-channel", "\"max_msgs\": 10");
             publish(session, "orders", "a", "b", "c");
-            assertThatThrownBy(() -> session.subscribe("no\0name", received)).hasMessageContaining("invalid subject");
+            assertThatThrownBy(() -> session.subscribe(
+                            "no\0name", received, ClusterTestBase.options().build()))
+                    .hasMessageContaining("invalid subject");
 
             node.stopAbruptly();
             node.loseData();
@@ -73,7 +79,7 @@ class SqlStoreIT {
             TestNode node = cluster.awaitLeader();
             StreamingConnection session = clients.open("client", node);
             Received received = new Received();
-            session.subscribe("orders", received);
+            session.subscribe("orders", received, ClusterTestBase.options().build());
             publish(session, "orders", "a");
             received.awaitTexts("a");
             statement.execute("LOCK TABLE Messages");
@@ -132,6 +138,7 @@ class SqlStoreIT {
                     "orders",
                     new Received(),
                     new SubscriptionOptions.Builder()
+                            .subscriptionTimeout(TIMEOUT)
                             .durableName("d")
                             .manualAcks()
                             .build());

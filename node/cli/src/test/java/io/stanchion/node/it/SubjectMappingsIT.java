@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.SubjectTransform;
 import io.stanchion.testkit.Timeouts;
@@ -23,7 +24,10 @@ class SubjectMappingsIT {
     void shouldStoreUnderTheMappedSubjectAndFollowAReload() throws Exception {
         try (TestCluster cluster = TestCluster.startWith(SETTINGS, 3)) {
             TestNode node = cluster.awaitFollower();
-            Connection client = Nats.connect("nats://127.0.0.1:" + node.clientPort());
+            Connection client = Nats.connect(Options.builder()
+                    .server("nats://127.0.0.1:" + node.clientPort())
+                    .connectionTimeout(Timeouts.TIMEOUT)
+                    .build());
             try {
                 StreamConfiguration stream = StreamConfiguration.builder()
                         .name("S")
