@@ -2,6 +2,7 @@ package io.stanchion.chaos.mutant;
 
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.proto.command.DeadLetterProto;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import net.bytebuddy.asm.Advice;
 
 /** Code that is woven into what a node delivers. It becomes part of them, so it may use nothing but the JDK and their own classes. */
@@ -89,8 +90,8 @@ final class DeliveryMutations {
 
         @Advice.OnMethodEnter
         @SuppressWarnings("UnusedVariable") // what is assigned to it goes to the argument
-        static void enter(@Advice.Argument(value = 1, readOnly = false) long last) {
-            last++;
+        static void enter(@Advice.Argument(value = 0, readOnly = false) SequenceRanges done) {
+            done = done.with(done.last(done.ranges() - 1) + 1);
         }
     }
 }

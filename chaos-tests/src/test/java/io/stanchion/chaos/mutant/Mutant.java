@@ -41,8 +41,8 @@ enum Mutant {
             300,
             "redelivered-flag"),
     ACK_APPLIED_TWICE(
-            "io.stanchion.raftsm.delivery.state.PendingMessages",
-            "remove",
+            "io.stanchion.raftsm.delivery.PushMember",
+            "settle",
             DeliveryMutations.AckNextToo.class,
             "kill-leader",
             4,
