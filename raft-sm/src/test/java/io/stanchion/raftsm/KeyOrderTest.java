@@ -211,6 +211,43 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         assertThat(deliveredAfter(0)).containsExactly("3 x1");
     }
 
+    private void resendWhileARedeliveryWaitsForItsData() {
+        DeadLetterStream dead = new DeadLetterStream(log);
+        dead.put(leader, DeadLetterStream.config());
+        deliverFirstTwo(ordered().setDeadLetterSubject("dead.>"));
+        assertThat(deliveredAfter(1_000)).containsExactly("1 x2", "2 x2");
+        leader.unsent = 1;
+        ack(Kind.TERM, 1, 0);
+        commit();
+        dead.propose(leader).run();
+        dead.resend(leader);
+    }
+
+    @Test
+    void shouldKeepTheKeyOfAResentMessageWhoseEarlierDeliveryWaitsForItsData() {
+        resendWhileARedeliveryWaitsForItsData();
+        assertThat(deliveredAfter(0)).containsExactly("1 x2");
+
+        ack(1);
+        assertThat(deliveredAfter(0)).isEmpty();
+
+        leader.endStall();
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+    }
+
+    @Test
+    void shouldNotGrantAResentMessageThatIsDeletedWhileItsEarlierDeliveryWaitsForItsData() {
+        resendWhileARedeliveryWaitsForItsData();
+        after(0);
+
+        delete(1);
+        List.of(1L, 3L).forEach(this::ack);
+        assertThat(deliveredAfter(0)).isEmpty();
+
+        leader.endStall();
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+    }
+
     @Test
     void shouldRefuseAnotherKeyOrFilter() {
         create(ordered());

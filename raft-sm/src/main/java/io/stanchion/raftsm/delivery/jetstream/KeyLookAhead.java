@@ -224,7 +224,7 @@ final class KeyLookAhead {
         return recheckNanos;
     }
 
-    /** Frees the keys of the messages that are no longer pending. */
+    /** Frees the keys of the messages that are no longer pending. Only an active one may stay, because a held one would be granted. */
     void update(long nowNanos) {
         if (nowNanos >= recheckNanos) {
             recheckNanos = Long.MAX_VALUE;
@@ -239,7 +239,7 @@ final class KeyLookAhead {
                 } else if (busyNanos > nowNanos) {
                     parts.firstDeliveries().removeUnordered(next);
                     recheckNanos = Math.min(recheckNanos, Math.max(busyNanos, nowNanos + RECHECK_NANOS_MIN));
-                } else if (sink.firstUnsent(member.id(), SequenceSpan.of(next, next)) != 0) {
+                } else if (isKeptByUnsentDelivery(next)) {
                     // An earlier delivery was answered. The next message of the key must not overtake the redelivery.
                     parts.firstDeliveries().removeUnordered(next);
                 } else {
@@ -247,6 +247,11 @@ final class KeyLookAhead {
                 }
             }
         }
+    }
+
+    /** Whether this message occupies its key, and one of its deliveries still waits for its data. */
+    boolean isKeptByUnsentDelivery(long sequence) {
+        return queues.isActive(sequence) && sink.firstUnsent(member.id(), SequenceSpan.of(sequence, sequence)) != 0;
     }
 
     private void remove(long sequence) {

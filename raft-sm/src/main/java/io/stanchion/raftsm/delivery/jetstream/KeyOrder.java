@@ -123,10 +123,15 @@ final class KeyOrder implements PendingMessages.Listener {
         }
     }
 
-    /** A dead letter is pending again. A later message may occupy its key by now. */
+    /**
+     * A dead letter is pending again. It waits for its key, which a later message may occupy by now. If an earlier delivery still waits for its
+     * data, the message has never freed the key, and keeps it.
+     */
     void onResent(long sequence) {
-        pending.within(sequence, sequence).forEach(due -> replace(due.held()));
-        lookAhead.readAgain(sequence);
+        if (!lookAhead.isKeptByUnsentDelivery(sequence)) {
+            pending.within(sequence, sequence).forEach(due -> replace(due.held()));
+            lookAhead.readAgain(sequence);
+        }
     }
 
     private void replace(Range range) {

@@ -49,6 +49,11 @@ final class KeyQueues {
         return bySequence.containsKey(sequence);
     }
 
+    boolean isActive(long sequence) {
+        Key key = bySequence.get(sequence);
+        return key != null && key.active == sequence;
+    }
+
     /** The next message after this sequence; {@code Long.MAX_VALUE} if there is none. */
     long after(long sequence) {
         Long next = bySequence.higherKey(sequence);
