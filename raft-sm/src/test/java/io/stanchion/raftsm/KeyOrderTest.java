@@ -211,7 +211,7 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         assertThat(deliveredAfter(0)).containsExactly("3 x1");
     }
 
-    private void resendWhileARedeliveryWaitsForItsData() {
+    private DeadLetterStream terminateWhileARedeliveryWaitsForItsData() {
         DeadLetterStream dead = new DeadLetterStream(log);
         dead.put(leader, DeadLetterStream.config());
         deliverFirstTwo(ordered().setDeadLetterSubject("dead.>"));
@@ -220,12 +220,12 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         ack(Kind.TERM, 1, 0);
         commit();
         dead.propose(leader).run();
-        dead.resend(leader);
+        return dead;
     }
 
     @Test
     void shouldKeepTheKeyOfAResentMessageWhoseEarlierDeliveryWaitsForItsData() {
-        resendWhileARedeliveryWaitsForItsData();
+        terminateWhileARedeliveryWaitsForItsData().resend(leader);
         assertThat(deliveredAfter(0)).containsExactly("1 x2");
 
         ack(1);
@@ -237,7 +237,7 @@ class KeyOrderTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldNotGrantAResentMessageThatIsDeletedWhileItsEarlierDeliveryWaitsForItsData() {
-        resendWhileARedeliveryWaitsForItsData();
+        terminateWhileARedeliveryWaitsForItsData().resend(leader);
         after(0);
 
         delete(1);
@@ -245,6 +245,36 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         assertThat(deliveredAfter(0)).isEmpty();
 
         leader.endStall();
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+    }
+
+    @Test
+    void shouldNotGiveTheKeyOfAnUnsentDeliveryToALetterWithAnotherKey() {
+        DeadLetterStream dead = terminateWhileARedeliveryWaitsForItsData();
+        delete(1);
+        log.published.put(1L, log.published.get(2L));
+
+        dead.resend(leader);
+        assertThat(deliveredAfter(0)).doesNotContain("1 x2");
+
+        ack(2);
+        assertThat(deliveredAfter(0)).containsExactly("1 x2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheOrderInAFailoverAfterAResentMessageHasKeptItsKey(boolean isReported) {
+        terminateWhileARedeliveryWaitsForItsData().resend(leader);
+        if (isReported) {
+            after(0);
+        }
+        failOver();
+        pull("i", batch(100));
+        assertThat(deliveredAfter(1_000))
+                .anyMatch(line -> line.startsWith("1 "))
+                .doesNotContain("3 x1");
+
+        ack(1);
         assertThat(deliveredAfter(0)).containsExactly("3 x1");
     }
 

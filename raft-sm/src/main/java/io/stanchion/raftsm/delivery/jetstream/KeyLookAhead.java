@@ -157,6 +157,13 @@ final class KeyLookAhead {
         sink.schedule(member.id());
     }
 
+    /** A letter from an earlier stream of this name may have the sequence of a deleted message, and another key. */
+    boolean keepsKeyWhenResent(long sequence) {
+        LetterReference letter = member.letters().get(sequence);
+        return isKeptByUnsentDelivery(sequence)
+                && (letter == null || letter.getKey().equals(queues.keyOf(sequence)));
+    }
+
     /** This message is held once more. */
     void readAgain(long sequence) {
         remove(sequence);
@@ -250,7 +257,7 @@ final class KeyLookAhead {
     }
 
     /** Whether this message occupies its key, and one of its deliveries still waits for its data. */
-    boolean isKeptByUnsentDelivery(long sequence) {
+    private boolean isKeptByUnsentDelivery(long sequence) {
         return queues.isActive(sequence) && sink.firstUnsent(member.id(), SequenceSpan.of(sequence, sequence)) != 0;
     }
 

@@ -128,7 +128,7 @@ final class KeyOrder implements PendingMessages.Listener {
      * data, the message has never freed the key, and keeps it.
      */
     void onResent(long sequence) {
-        if (!lookAhead.isKeptByUnsentDelivery(sequence)) {
+        if (!lookAhead.keepsKeyWhenResent(sequence)) {
             pending.within(sequence, sequence).forEach(due -> replace(due.held()));
             lookAhead.readAgain(sequence);
         }

@@ -49,6 +49,11 @@ final class KeyQueues {
         return bySequence.containsKey(sequence);
     }
 
+    /** Only if it {@link #contains} the message. */
+    String keyOf(long sequence) {
+        return requireNonNull(bySequence.get(sequence)).name;
+    }
+
     boolean isActive(long sequence) {
         Key key = bySequence.get(sequence);
         return key != null && key.active == sequence;
