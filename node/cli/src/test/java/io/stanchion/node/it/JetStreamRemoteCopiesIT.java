@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.stanchion.proto.SourceNames;
@@ -231,11 +232,21 @@ class JetStreamRemoteCopiesIT {
         }
     }
 
-    private void createCopies(JetStreamServer server, String other) throws IOException {
+    /** Each direction of a gateway has its own connection. While only one is open, a request arrives and its reply is dropped. */
+    private static void awaitDomain(JetStreamClient js, String domain) throws IOException, InterruptedException {
+        Connection probe = js.library();
+        eventually(() -> {
+            Message reply = probe.request("$JS." + domain + ".API.INFO", null, Duration.ofSeconds(2));
+            assertThat(reply).isNotNull();
+            JsonReply.parse(new String(reply.getData(), UTF_8)).succeeds();
+        });
+    }
+
+    private void createCopies(JetStreamServer server, String other) throws IOException, InterruptedException {
         String consumer = namesConsumers ? ",'consumer':{'name':'C','deliver_subject':'from." + other + "'}" : "";
         String external = "'external':{'api':'$JS." + other + ".API'}";
         try (JetStreamClient js = new JetStreamClient(server)) {
-            eventually(() -> js.request("$JS." + other + ".API.INFO", "").json().succeeds());
+            awaitDomain(js, other);
             createNamed(js, "M", "'mirror':{'name':'S'," + external + "}").succeeds();
             createNamed(
                             js,
