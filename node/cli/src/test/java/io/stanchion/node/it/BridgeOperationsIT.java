@@ -5,7 +5,6 @@ import static io.stanchion.node.it.RawSubscription.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.sql.SqlDialect;
 import io.stanchion.node.sql.TestDatabase;
@@ -183,7 +182,7 @@ class BridgeOperationsIT {
 
     @Test
     void shouldCreateAChannelForAPublishUnlessItsSubjectHasAResponder() throws Exception {
-        Connection plain = Nats.connect("nats://127.0.0.1:" + follower.clientPort());
+        Connection plain = NatsConnections.open("nats://127.0.0.1:" + follower.clientPort());
         try {
             plain.subscribe("open.>");
             plain.createDispatcher(request -> plain.publish(request.getReplyTo(), new byte[0]))

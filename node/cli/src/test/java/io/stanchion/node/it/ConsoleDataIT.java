@@ -9,9 +9,7 @@ import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.KeyValue;
-import io.nats.client.Nats;
 import io.nats.client.ObjectStore;
-import io.nats.client.Options;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.ObjectMeta;
@@ -56,10 +54,7 @@ class ConsoleDataIT {
     void startCluster() throws Exception {
         cluster = TestCluster.startWith(
                 "jetstream {}\nmax_payload: 4MB\nhttp_admins: [{ user: ann, password: pw }]\n", 3);
-        nats = Nats.connect(Options.builder()
-                .server(cluster.urlsFrom(cluster.awaitLeader()).get(0))
-                .connectionTimeout(TIMEOUT)
-                .build());
+        nats = NatsConnections.open(cluster.urlsFrom(cluster.awaitLeader()).get(0));
         streams = nats.jetStreamManagement();
     }
 

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
-import io.nats.client.Options;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,10 +63,7 @@ final class JetStreamClient implements AutoCloseable {
 
     /** A further connection, of jnats. It is closed with this client. */
     Connection library() throws IOException, InterruptedException {
-        Connection connection = Nats.connect(Options.builder()
-                .server("nats://127.0.0.1:" + port())
-                .connectionTimeout(TIMEOUT)
-                .build());
+        Connection connection = NatsConnections.open("nats://127.0.0.1:" + port());
         libraries.add(connection);
         return connection;
     }

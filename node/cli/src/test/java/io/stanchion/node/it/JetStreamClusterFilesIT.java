@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.client.api.Placement;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
@@ -29,7 +28,7 @@ class JetStreamClusterFilesIT extends AutoConfigurationTestBase {
         c.startJetStream("", "route:sesame@" + a.address(), "route:sesame@localhost:" + a.ports.peer());
         awaitCluster(a, b, c);
 
-        Connection client = Nats.connect("nats://127.0.0.1:" + a.ports.client());
+        Connection client = NatsConnections.open("nats://127.0.0.1:" + a.ports.client());
         try {
             StreamConfiguration stream = StreamConfiguration.builder()
                     .name("orders")

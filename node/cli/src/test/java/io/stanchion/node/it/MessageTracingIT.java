@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Message;
-import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
@@ -57,7 +56,8 @@ class MessageTracingIT {
     }
 
     private Connection connect(String user, int port) throws IOException, InterruptedException {
-        Connection connection = Nats.connect("nats://" + (user.isEmpty() ? "" : user + ":pw@") + "127.0.0.1:" + port);
+        Connection connection =
+                NatsConnections.open("nats://" + (user.isEmpty() ? "" : user + ":pw@") + "127.0.0.1:" + port);
         connections.add(connection);
         return connection;
     }

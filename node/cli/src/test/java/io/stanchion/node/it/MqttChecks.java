@@ -15,7 +15,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import io.stanchion.testkit.RawMqttClient;
 import java.io.IOException;
@@ -55,7 +54,7 @@ abstract class MqttChecks extends MqttTestBase {
     abstract String page(String path) throws IOException;
 
     Connection nats() throws IOException, InterruptedException {
-        return Nats.connect("nats://all:p@127.0.0.1:" + natsPort);
+        return NatsConnections.open("nats://all:p@127.0.0.1:" + natsPort);
     }
 
     @ParameterizedTest

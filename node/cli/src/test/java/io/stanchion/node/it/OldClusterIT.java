@@ -3,11 +3,9 @@ package io.stanchion.node.it;
 import static io.stanchion.node.it.ClusterTestBase.options;
 import static io.stanchion.node.it.ClusterTestBase.publish;
 import static io.stanchion.node.it.ClusterTestBase.subscribe;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -72,10 +70,7 @@ class OldClusterIT {
             nats.awaitOutput("Server is ready");
             try (ChildProcess a = start("a", "b,c");
                     ChildProcess b = start("b", "a,c");
-                    Connection client = Nats.connect(new io.nats.client.Options.Builder()
-                            .server(url)
-                            .connectionTimeout(TIMEOUT)
-                            .build());
+                    Connection client = NatsConnections.open(url);
                     StreamingConnection session = open(client)) {
                 subscribe(session, "orders", options().durableName("d").manualAcks());
                 try (ChildProcess c = start("c", "a,b")) {

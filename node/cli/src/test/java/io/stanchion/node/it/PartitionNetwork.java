@@ -3,7 +3,6 @@ package io.stanchion.node.it;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -78,10 +77,7 @@ final class PartitionNetwork implements AutoCloseable {
     }
 
     Connection connect() throws IOException, InterruptedException {
-        return keep(Nats.connect(new io.nats.client.Options.Builder()
-                .server(url())
-                .connectionTimeout(TIMEOUT)
-                .build()));
+        return keep(NatsConnections.open(url()));
     }
 
     /** A session that pings every second, and gives up only if a server tells it to. */

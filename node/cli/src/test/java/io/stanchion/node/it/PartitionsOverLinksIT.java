@@ -15,7 +15,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -191,10 +190,7 @@ class PartitionsOverLinksIT {
     }
 
     private Connection connect(String url) throws IOException, InterruptedException {
-        Connection connection = Nats.connect(new io.nats.client.Options.Builder()
-                .server(url)
-                .connectionTimeout(TIMEOUT)
-                .build());
+        Connection connection = NatsConnections.open(url);
         opened.push(connection);
         return connection;
     }

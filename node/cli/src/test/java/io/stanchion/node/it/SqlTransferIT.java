@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.streaming.Message;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
@@ -279,7 +278,7 @@ class SqlTransferIT {
             nats.awaitOutput("Server is ready");
             try (ChildProcess nodeA = startOldNode(a, url, "a", "b,c");
                     ChildProcess nodeB = startOldNode(b, url, "b", "a,c");
-                    Connection client = Nats.connect(url)) {
+                    Connection client = NatsConnections.open(url)) {
                 Options options = new Options.Builder().natsConn(client).build();
                 StreamingConnection alice = await().ignoreExceptions()
                         .until(() -> NatsStreaming.connect(OldSqlServer.CLUSTER, "alice", options), Objects::nonNull);

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.streaming.NatsStreaming;
 import io.nats.streaming.Options;
 import io.nats.streaming.StreamingConnection;
@@ -81,10 +80,7 @@ class UpstreamServersIT {
     }
 
     private Connection connect() throws Exception {
-        return Nats.connect(new io.nats.client.Options.Builder()
-                .server(url)
-                .connectionTimeout(TIMEOUT)
-                .build());
+        return NatsConnections.open(url);
     }
 
     private static StreamingConnection open(Connection client, String clusterId) throws Exception {
