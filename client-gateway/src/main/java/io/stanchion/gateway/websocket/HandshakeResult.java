@@ -138,8 +138,7 @@ record HandshakeResult(String key, boolean isCompressed, boolean isUnmasked, Upg
         for (String line : headers.getAll(HttpHeaderNames.COOKIE)) {
             for (Cookie cookie : ServerCookieDecoder.LAX.decodeAll(line)) {
                 // Browsers send the cookie with the most specific path first. A cookie name is never empty, so it never
-                // matches an unset
-                // setting.
+                // matches an unset setting.
                 String name = cookie.name();
                 user = user.isEmpty() && name.equals(names.user()) ? cookie.value() : user;
                 password = password.isEmpty() && name.equals(names.password()) ? cookie.value() : password;

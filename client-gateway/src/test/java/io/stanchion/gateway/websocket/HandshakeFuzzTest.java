@@ -18,6 +18,7 @@ class HandshakeFuzzTest extends FuzzTarget {
         String request = WebSocketClient.REQUEST.replace("\n", "\r\n");
         return bytesOf(
                 request + "\r\n",
+                request.replace("GET / ", "GET /leafnode ") + "\r\n",
                 request + "Origin: http://nats.example:8080\r\nCookie: u=ann; p=\"secret\"; t=x; j=y\r\n\r\n",
                 request + "Sec-WebSocket-Extensions: permessage-deflate; server_max_window_bits=15\r\n"
                         + "X-Forwarded-For: ::1, 10.0.0.1\r\nNats-No-Masking: true\r\n\r\n",

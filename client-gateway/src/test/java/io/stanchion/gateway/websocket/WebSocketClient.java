@@ -48,8 +48,11 @@ final class WebSocketClient implements AutoCloseable {
         socket.register();
         socket.freezeTime(); // before the handshake starts its timer
         WebSocketUpgradeHandler.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
+            if (known.protocol() != UpgradeClientInfo.Protocol.NATS) {
+                return null;
+            }
             upgradeRequest = known;
-            return known.protocol() != UpgradeClientInfo.Protocol.NATS ? null : new Receiver();
+            return new Receiver();
         });
         socket.pipeline().fireChannelActive();
     }
