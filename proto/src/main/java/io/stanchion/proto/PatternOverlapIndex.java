@@ -2,7 +2,7 @@ package io.stanchion.proto;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the patterns that overlap with other patterns. They are in a trie, so the tokens before the first wildcard select the few that must be
- * compared. Tokens are compared as numbers, whatever their length. Clients choose the patterns, so all searches of one set together have a limited
+ * Finds the patterns that overlap with other patterns. A search follows a trie up to its first wildcard. A {@link PatternBitmapIndex} then tells
+ * which of the patterns below that node overlap. Clients choose the patterns, so all searches of one set together have a limited
  * number of steps. Not thread-safe.
  */
 public final class PatternOverlapIndex {
@@ -22,12 +22,7 @@ public final class PatternOverlapIndex {
 
     private static final Comparator<Pattern> BY_TEXT = Comparator.comparing(pattern -> pattern.text);
 
-    // The numbers of the wildcards, and of all tokens that no pattern of this set has
-    private static final int ONE_TOKEN = -1;
-    private static final int REST = -2;
-    private static final int UNKNOWN = -3;
-
-    private final Map<String, Integer> numbers = new HashMap<>();
+    private final PatternBitmapIndex bitmaps = new PatternBitmapIndex();
     private final Node root = new Node();
     private long steps;
 
@@ -41,20 +36,16 @@ public final class PatternOverlapIndex {
         /** The pattern without further tokens; empty if there is none. */
         private String text = "";
 
-        private boolean isSorted;
+        private long longerBytes;
 
-        /** Keeps a sorted list sorted, because a caller may search after each pattern that it adds. */
         void addLonger(Pattern pattern) {
-            int found = isSorted ? Collections.binarySearch(longer, pattern, BY_TEXT) : longer.size();
-            longer.add(found < 0 ? -found - 1 : found, pattern);
+            longer.add(pattern);
+            longerBytes += pattern.bytes;
         }
 
-        /** The order decides whether an overlap is found before the steps are used up. */
+        /** The order decides whether an overlap is found before the steps are used up. A search without any overlap needs no order. */
         List<Pattern> sortedLonger() {
-            if (!isSorted) {
-                longer.sort(BY_TEXT);
-                isSorted = true;
-            }
+            longer.sort(BY_TEXT);
             return longer;
         }
 
@@ -68,8 +59,11 @@ public final class PatternOverlapIndex {
         private final String text;
         private final int bytes;
 
-        /** Most searches end after a few tokens, and never need them. */
-        private int @Nullable [] tokens;
+        /** In the bitmaps, for a pattern of this set. */
+        private int bit;
+
+        /** Computed on demand, because most searches end before they reach a wildcard. */
+        private @Nullable BitSet overlapping;
 
         Pattern(String given) {
             ByteString utf8 = ByteString.copyFromUtf8(given);
@@ -77,11 +71,15 @@ public final class PatternOverlapIndex {
             bytes = utf8.size();
         }
 
-        int[] tokens() {
-            int[] known = tokens;
+        String[] tokens() {
+            return text.split("\\.", -1);
+        }
+
+        BitSet overlapping() {
+            BitSet known = overlapping;
             if (known == null) {
-                known = numbersOf(text);
-                tokens = known;
+                known = bitmaps.overlapping(tokens());
+                overlapping = known;
             }
             return known;
         }
@@ -97,27 +95,16 @@ public final class PatternOverlapIndex {
         Pattern pattern = new Pattern(text);
         List<Node> path = new ArrayList<>();
         Node node = root;
-        for (String token : pattern.text.split("\\.", -1)) {
-            numbers.putIfAbsent(token, numbers.size());
+        String[] tokens = pattern.tokens();
+        for (String token : tokens) {
             path.add(node);
             node = node.children.computeIfAbsent(token, first -> new Node());
         }
         if (node.text.isEmpty()) {
             node.text = pattern.text;
+            pattern.bit = bitmaps.add(tokens);
             path.forEach(before -> before.addLonger(pattern));
         }
-    }
-
-    private int[] numbersOf(String pattern) {
-        String[] tokens = pattern.split("\\.", -1);
-        int[] found = new int[tokens.length];
-        for (int i = 0; i < tokens.length; i++) {
-            found[i] = tokens[i].equals("*") ? ONE_TOKEN : numbers.getOrDefault(tokens[i], UNKNOWN);
-        }
-        if (tokens[tokens.length - 1].equals(">")) {
-            found[tokens.length - 1] = REST;
-        }
-        return found;
     }
 
     /** Whether the steps are used up. A search that has found nothing proves nothing then. */
@@ -148,7 +135,7 @@ public final class PatternOverlapIndex {
         String token = other.text.substring(start, dot < 0 ? other.text.length() : dot);
         steps += token.length();
         if (token.equals("*") || token.equals(">")) {
-            return compareAll(node.sortedLonger(), other);
+            return compareAll(node, other);
         }
         String found = node.textAfter(">");
         for (int i = 0; i < 2 && found.isEmpty(); i++) {
@@ -160,28 +147,21 @@ public final class PatternOverlapIndex {
         return found;
     }
 
-    private String compareAll(List<Pattern> patterns, Pattern other) {
-        int[] tokens = other.tokens();
-        for (Pattern own : patterns) {
+    /** Counts the steps of comparing the patterns one by one, up to the first that overlaps. */
+    private String compareAll(Node node, Pattern other) {
+        BitSet overlapping = other.overlapping();
+        if (overlapping.isEmpty()) {
+            steps += node.longerBytes + (long) node.longer.size() * other.bytes;
+            return "";
+        }
+        for (Pattern own : node.sortedLonger()) {
             if (isExhausted()) {
                 break;
-            } else if (overlap(own.tokens(), tokens)) {
+            } else if (overlapping.get(own.bit)) {
                 return own.text;
             }
             steps += own.bytes + other.bytes;
         }
         return "";
-    }
-
-    /** {@link Wildcards#overlap} for numbered tokens. A search may compare millions of tokens on the apply thread, and bytes take longer. */
-    private static boolean overlap(int[] one, int[] other) {
-        for (int i = 0; i < one.length && i < other.length; i++) {
-            if (one[i] == REST || other[i] == REST) {
-                return true;
-            } else if (one[i] != other[i] && one[i] != ONE_TOKEN && other[i] != ONE_TOKEN) {
-                return false;
-            }
-        }
-        return one.length == other.length;
     }
 }

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.Wildcards;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PatternOverlapIndexTest {
     private static final List<String> TOKENS = List.of("a", "ab", "b", "*a", "*", ">");
@@ -44,6 +48,23 @@ class PatternOverlapIndexTest {
     }
 
     @Test
+    void shouldFindAnOverlapWithAnyOfThePatternsThatWereAddedSoFar() {
+        PatternOverlapIndex set = new PatternOverlapIndex();
+        List<String> added = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            String next = "*." + random.nextInt(100) + "." + randomPattern();
+            List<String> overlapping = added.stream()
+                    .filter(own -> Wildcards.overlap(own, next))
+                    .sorted()
+                    .toList();
+
+            assertThat(set.findOverlap(next)).as(next).isEqualTo(overlapping.isEmpty() ? "" : overlapping.get(0));
+            set.add(next);
+            added.add(next);
+        }
+    }
+
+    @Test
     void shouldGiveUpOnlyIfWildcardsForceManyComparisons() {
         PatternOverlapIndex set = PatternOverlapIndex.of(many(i -> "orders." + i + ".>"));
 
@@ -51,6 +72,19 @@ class PatternOverlapIndexTest {
         assertThat(set.isExhausted()).isFalse();
         assertThat(set.overlapsAny(many(i -> "*." + "x".repeat(100) + i))).isFalse();
         assertThat(set.isExhausted()).isTrue();
+    }
+
+    /** Replicas of different versions must refuse the same configuration. */
+    @ParameterizedTest
+    @CsvSource({"19488, false", "19489, true"})
+    void shouldCountTheStepsOfComparingEachPair(int searches, boolean isExhausted) {
+        PatternOverlapIndex set =
+                PatternOverlapIndex.of(many(i -> "a." + (10_000 + i)).subList(0, 100));
+
+        // Each search takes 9 + 32 + 1 + 100 * (7 + 9) = 1 642 steps.
+        assertThat(set.overlapsAny(Collections.nCopies(searches, "*.unknown"))).isFalse();
+
+        assertThat(set.isExhausted()).isEqualTo(isExhausted);
     }
 
     @Test

@@ -1,0 +1,93 @@
+package io.stanchion.proto;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Compares a pattern with many others at once, by the rule of {@link Wildcards#overlap}. Each pattern has one bit in the bitmaps of each token
+ * position. So one token is compared with 1 024 patterns in a few operations on 16 words, wherever their wildcards are. Not thread-safe.
+ */
+final class PatternBitmapIndex {
+    private final List<Position> positions = new ArrayList<>();
+    private int size;
+
+    /** The patterns by their token at one position. */
+    private static final class Position {
+        private final BitSet withToken = new BitSet();
+        private final BitSet withLiteral = new BitSet();
+        private final Map<String, BitSet> byLiteral = new HashMap<>();
+
+        /** The patterns that match no longer subject. */
+        private final BitSet ending = new BitSet();
+
+        /** Caches {@link #withLiteralOtherThan}, because copying a bitmap takes longer than the rest of a comparison. */
+        private final Map<String, BitSet> othersByLiteral = new HashMap<>();
+
+        void addLiteral(String token, int bit) {
+            withLiteral.set(bit);
+            byLiteral.computeIfAbsent(token, first -> new BitSet()).set(bit);
+            othersByLiteral.clear();
+        }
+
+        /** The caller must not change the result. */
+        BitSet withLiteralOtherThan(String token) {
+            BitSet others = othersByLiteral.get(token);
+            if (others == null) {
+                BitSet same = byLiteral.get(token);
+                if (same == null) {
+                    return withLiteral;
+                }
+                others = (BitSet) withLiteral.clone();
+                others.andNot(same);
+                othersByLiteral.put(token, others);
+            }
+            return others;
+        }
+    }
+
+    /** Returns the bit of this pattern. */
+    int add(String[] tokens) {
+        int bit = size++;
+        while (positions.size() < tokens.length) {
+            positions.add(new Position());
+        }
+        for (int i = 0; i < tokens.length; i++) {
+            Position position = positions.get(i);
+            position.withToken.set(bit);
+            if (isLiteral(tokens, i)) {
+                position.addLiteral(tokens[i], bit);
+            }
+        }
+        positions.get(tokens.length - 1).ending.set(bit, !endsWithFullWildcard(tokens));
+        return bit;
+    }
+
+    /** The bits of the patterns that have a subject in common with this one. */
+    BitSet overlapping(String[] tokens) {
+        BitSet left = new BitSet(size);
+        left.set(0, size);
+        if (tokens.length < positions.size() && !endsWithFullWildcard(tokens)) {
+            left.andNot(positions.get(tokens.length).withToken);
+        }
+        for (int i = 0; i < Math.min(tokens.length, positions.size()) && !left.isEmpty(); i++) {
+            if (i < tokens.length - 1) {
+                left.andNot(positions.get(i).ending);
+            }
+            if (isLiteral(tokens, i)) {
+                left.andNot(positions.get(i).withLiteralOtherThan(tokens[i]));
+            }
+        }
+        return left;
+    }
+
+    private static boolean isLiteral(String[] tokens, int i) {
+        return !tokens[i].equals("*") && !(i == tokens.length - 1 && endsWithFullWildcard(tokens));
+    }
+
+    private static boolean endsWithFullWildcard(String[] tokens) {
+        return tokens[tokens.length - 1].equals(">");
+    }
+}
