@@ -72,6 +72,25 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldNotCountAMessageThatIsDeletedJustBeforeItsDeliveryInTheFloor() {
+        create(explicit());
+        pull("i", batch(1));
+        after(0);
+        StreamLog.Applied deletion =
+                log.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(3)));
+        log.published.remove(3L);
+        pull("i", batch(4));
+        after(0);
+        leader.follow(deletion);
+
+        ack(1);
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 4/5 floor 1/1 unacknowledged 3 pending 0");
+        ack(2);
+        ack(4);
+        assertThat(counters(leader.info("C"))).isEqualTo("delivered 4/5 floor 3/4 unacknowledged 1 pending 0");
+    }
+
+    @Test
     void shouldLetWaitingPullsTakeTurnsAndTimeOut() {
         create(explicit().setDeliverPolicy(DeliverPolicy.DELIVER_NEW));
         pull("a", batch(2));

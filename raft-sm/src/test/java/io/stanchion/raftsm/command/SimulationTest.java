@@ -21,6 +21,7 @@ final class SimulationTest {
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
     private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
     private static final long RESTORE_AFTER_FILTER_CHANGE = 1607828961479011424L;
+    private static final long DELETION_BEFORE_READ = 226369361058073671L;
     private static final long RESENT_MESSAGE_FAILS_BEFORE_REPLY = 3375938588574157897L;
     private static final long GAP_GROWS_AFTER_CONVERSION = 3278561460446378357L;
 
@@ -37,7 +38,7 @@ final class SimulationTest {
 
     @Test
     void shouldKeepThePromisesOfJetStreamConsumersWhateverHappens() {
-        Seeds.of(JETSTREAM_SEEDS, RESTORE_AFTER_FILTER_CHANGE)
+        Seeds.of(JETSTREAM_SEEDS, RESTORE_AFTER_FILTER_CHANGE, DELETION_BEFORE_READ)
                 .forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
     }
 

@@ -16,6 +16,7 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private long lastDone;
     private int deliveries;
     private long following;
+
+    /** The sequences with new matches that one read has passed without sending them. */
+    private final PendingMessages passed = new PendingMessages();
 
     /** The collaborators of one member. */
     record Parts(
@@ -238,26 +242,45 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long firstSequence = parts.sequences.last() + 1;
         Range lastKnown = requireNonNull(matches.atOrAfter(last));
         read(first, last, Math.min(lastKnown.last(), first + (long) READS_PER_LOAD * READ_SEQUENCES_MAX));
+        List<Range> unsent = passed.takeAll();
         if (lastDone >= first) {
             maybeDelivered -= isFlagged ? parts.sequences.last() + 1 - firstSequence : 0;
-            onFirstDelivery(first, firstSequence);
+            onFirstDelivery(first, firstSequence, unsent);
         }
     }
 
     /** A message that the read has not found stays pending until this thread learns of its deletion. */
-    private void onFirstDelivery(long first, long firstSequence) {
+    private void onFirstDelivery(long first, long firstSequence, List<Range> unsent) {
         if (hasAcks()) {
-            long sequence = firstSequence;
             for (Range range : parts.cursor.window().matches().within(first, lastDone)) {
                 member.addDelivered(parts.redeliveries.outstanding(range.span(), deliveries, 0, nowNanos));
-                parts.firstDeliveries.add(range.span(), sequence, member.pending());
-                sequence += range.size();
             }
+            long next = first;
+            long sequence = firstSequence;
+            for (Range gap : unsent) {
+                sequence += recordSent(next, Math.min(gap.first() - 1, lastDone), sequence);
+                next = gap.last() + 1;
+            }
+            sequence += recordSent(next, lastDone, sequence);
+            assert sequence == parts.sequences.last() + 1 : "each sent message has one consumer sequence";
         } else {
             parts.acks.add(member.position() + 1, lastDone);
         }
         member.advance(lastDone);
         parts.cursor.follow();
+    }
+
+    /** Records that the matches in {@code first..last} got consecutive consumer sequences, and returns their number. */
+    private long recordSent(long first, long last, long firstSequence) {
+        if (first > last) {
+            return 0;
+        }
+        long count = 0;
+        for (Range range : parts.cursor.window().matches().within(first, last)) {
+            parts.firstDeliveries.add(range.span(), firstSequence + count, member.pending());
+            count += range.size();
+        }
+        return count;
     }
 
     /** Sends the wanted messages of {@code first..last}, as far as it can, and sets {@link #lastDone}. */
@@ -312,6 +335,13 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         if (last > lastRead
                 && (due == null ? parts.cursor.window().matches() : member.pending()).hasAny(lastRead + 1, last)) {
             sink.requireDeleted(member.channelId(), lastRead + 1, last);
+            onPassed(lastRead + 1, last);
+        }
+    }
+
+    private void onPassed(long first, long last) {
+        if (due == null) {
+            passed.add(new Range(first, last, 0, 0, 0));
         }
     }
 
@@ -323,6 +353,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         checkLeftOut(sequence - 1);
         lastRead = sequence;
         if (!isWanted(sequence)) {
+            return;
+        } else if (skipped.ranges() > 0 && skipped.encloses(sequence, sequence)) {
+            onPassed(sequence, sequence);
             return;
         }
         load(timestampNanos, record, large);
@@ -362,7 +395,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             Range next = parts.cursor.window().matches().atOrAfter(sequence);
             wanted = next == null ? wanted : next.span();
         }
-        return wanted.contains(sequence) && (skipped.ranges() == 0 || !skipped.encloses(sequence, sequence));
+        return wanted.contains(sequence);
     }
 
     private void load(long timestampNanos, ByteString record, @Nullable LargeMessageReference large) {
