@@ -72,7 +72,7 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldNotCountAMessageThatIsDeletedJustBeforeItsDeliveryInTheFloor() {
+    void shouldNotCountAMessageThatIsDeletedJustBeforeItsDelivery() {
         create(explicit());
         pull("i", batch(1));
         after(0);
@@ -80,7 +80,7 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
                 log.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(3)));
         log.published.remove(3L);
         pull("i", batch(4));
-        after(0);
+        assertThat(after(0)).containsExactly("i 2 x1 #2 +3", "i 4 x1 #3 +1", "i 5 x1 #4 +0");
         leader.follow(deletion);
 
         ack(1);

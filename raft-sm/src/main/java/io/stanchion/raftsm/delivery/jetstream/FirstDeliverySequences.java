@@ -84,7 +84,7 @@ final class FirstDeliverySequences {
         }
     }
 
-    /** The consumer sequence of the first delivery of a pending message; 0 if an earlier leader has delivered it. */
+    /** The consumer sequence of the first delivery of a pending message; 0 if an earlier leader has delivered it, or if it was not sent. */
     long firstOf(long sequence) {
         Map.Entry<Long, Run> entry = runs.floorEntry(sequence);
         if (entry == null || !entry.getValue().messages.contains(sequence)) {

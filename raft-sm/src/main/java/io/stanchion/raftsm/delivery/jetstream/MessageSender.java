@@ -342,6 +342,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private void onPassed(long first, long last) {
         if (due == null) {
             passed.add(new Range(first, last, 0, 0, 0));
+            for (Range range : parts.cursor.window().matches().within(first, last)) {
+                following -= range.size();
+            }
         }
     }
 
