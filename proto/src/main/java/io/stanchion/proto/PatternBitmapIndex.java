@@ -65,20 +65,33 @@ final class PatternBitmapIndex {
         return bit;
     }
 
-    /** The bits of the patterns that have a subject in common with this one. */
-    BitSet overlapping(String[] tokens) {
+    /** The number of tokens in the longest pattern. */
+    int tokensMax() {
+        return positions.size();
+    }
+
+    /** The bits of the patterns that have a subject in common with this one. Reads at most {@link #tokensMax} of its tokens. */
+    BitSet overlapping(String pattern) {
         BitSet left = new BitSet(size);
         left.set(0, size);
-        if (tokens.length < positions.size() && !endsWithFullWildcard(tokens)) {
-            left.andNot(positions.get(tokens.length).withToken);
-        }
-        for (int i = 0; i < Math.min(tokens.length, positions.size()) && !left.isEmpty(); i++) {
-            if (i < tokens.length - 1) {
-                left.andNot(positions.get(i).ending);
+        int start = 0;
+        for (int i = 0; i < positions.size() && !left.isEmpty(); i++) {
+            Position position = positions.get(i);
+            if (start > pattern.length()) {
+                left.andNot(position.withToken);
+                break;
             }
-            if (isLiteral(tokens, i)) {
-                left.andNot(positions.get(i).withLiteralOtherThan(tokens[i]));
+            int dot = pattern.indexOf('.', start);
+            String token = pattern.substring(start, dot < 0 ? pattern.length() : dot);
+            if (dot >= 0) {
+                left.andNot(position.ending);
+            } else if (token.equals(">")) {
+                break;
             }
+            if (!token.equals("*")) {
+                left.andNot(position.withLiteralOtherThan(token));
+            }
+            start += token.length() + 1;
         }
         return left;
     }

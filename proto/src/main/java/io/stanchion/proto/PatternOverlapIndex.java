@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the patterns that overlap with other patterns. A search follows a trie up to its first wildcard. A {@link PatternBitmapIndex} then tells
  * which of the patterns below that node overlap. Clients choose the patterns, so all searches of one set together have a limited
- * number of steps. Not thread-safe.
+ * number of steps, and optionally of token lookups. Not thread-safe.
  */
 public final class PatternOverlapIndex {
     /** A step stands for one byte of a pattern. Apply decides by the count, so changing it or this limit needs a new feature level. */
@@ -20,11 +20,15 @@ public final class PatternOverlapIndex {
 
     private static final int LOOKUP_STEPS = 32;
 
+    /** Copying or hashing this many characters takes about as long as one lookup. */
+    private static final int CHARS_PER_LOOKUP = 64;
+
     private static final Comparator<Pattern> BY_TEXT = Comparator.comparing(pattern -> pattern.text);
 
     private final PatternBitmapIndex bitmaps = new PatternBitmapIndex();
     private final Node root = new Node();
     private long steps;
+    private long lookupsLeft = Long.MAX_VALUE;
 
     /** The tokens with which some patterns begin. */
     private static final class Node {
@@ -71,14 +75,11 @@ public final class PatternOverlapIndex {
             bytes = utf8.size();
         }
 
-        String[] tokens() {
-            return text.split("\\.", -1);
-        }
-
         BitSet overlapping() {
             BitSet known = overlapping;
             if (known == null) {
-                known = bitmaps.overlapping(tokens());
+                lookupsLeft -= 1 + Math.min(bitmaps.tokensMax(), text.length() / 2);
+                known = bitmaps.overlapping(text);
                 overlapping = known;
             }
             return known;
@@ -95,7 +96,7 @@ public final class PatternOverlapIndex {
         Pattern pattern = new Pattern(text);
         List<Node> path = new ArrayList<>();
         Node node = root;
-        String[] tokens = pattern.tokens();
+        String[] tokens = pattern.text.split("\\.", -1);
         for (String token : tokens) {
             path.add(node);
             node = node.children.computeIfAbsent(token, first -> new Node());
@@ -107,9 +108,18 @@ public final class PatternOverlapIndex {
         }
     }
 
-    /** Whether the steps are used up. A search that has found nothing proves nothing then. */
+    /**
+     * Limits how many tokens the following searches look up together. The steps alone do not bound the time well, because a token of one byte
+     * takes as long as one of twenty. Apply decides by this count, too.
+     */
+    public PatternOverlapIndex limitLookups(long lookups) {
+        lookupsLeft = lookups;
+        return this;
+    }
+
+    /** Whether the steps or the lookups are used up. A search that has found nothing proves nothing then. */
     public boolean isExhausted() {
-        return steps > STEPS_MAX;
+        return steps > STEPS_MAX || lookupsLeft < 0;
     }
 
     public boolean overlapsAny(List<String> others) {
@@ -119,6 +129,7 @@ public final class PatternOverlapIndex {
     /** A pattern of this set that has a subject in common with the other one; empty if none was found. */
     public String findOverlap(String other) {
         steps += other.length();
+        lookupsLeft -= 1 + other.length() / CHARS_PER_LOOKUP;
         return isExhausted() ? "" : search(root, 0, new Pattern(other), 0);
     }
 
@@ -134,6 +145,7 @@ public final class PatternOverlapIndex {
         int dot = other.text.indexOf('.', start);
         String token = other.text.substring(start, dot < 0 ? other.text.length() : dot);
         steps += token.length();
+        lookupsLeft -= 1 + token.length() / CHARS_PER_LOOKUP;
         if (token.equals("*") || token.equals(">")) {
             return compareAll(node, other);
         }

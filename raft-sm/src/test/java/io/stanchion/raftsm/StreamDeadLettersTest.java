@@ -2,8 +2,6 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.RaiseFeatureLevelProto;
 import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -45,10 +43,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     /** Message 1 is only left as a dead letter. */
     private void failAndDeleteOne(ConsumerConfig.Builder config, int level) {
-        leader.apply(CommandProto.newBuilder()
-                .setRaiseFeatureLevel(
-                        RaiseFeatureLevelProto.newBuilder().setLevel(level).setVersion(FeatureLevel.versionOf(level)))
-                .build());
+        leader.apply(StreamLog.upgradeTo(level));
         createStream(Retention.LIMITS);
         dead.put(leader, DeadLetterStream.config());
         put(config);

@@ -103,10 +103,13 @@ public final class StreamLog {
     }
 
     public static CommandProto upgrade() {
+        return upgradeTo(FeatureLevel.known());
+    }
+
+    public static CommandProto upgradeTo(int level) {
         return CommandProto.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevelProto.newBuilder()
-                        .setLevel(FeatureLevel.known())
-                        .setVersion(FeatureLevel.versionOf(FeatureLevel.known())))
+                .setRaiseFeatureLevel(
+                        RaiseFeatureLevelProto.newBuilder().setLevel(level).setVersion(FeatureLevel.versionOf(level)))
                 .build();
     }
 

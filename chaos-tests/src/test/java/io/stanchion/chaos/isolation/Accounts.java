@@ -19,7 +19,7 @@ final class Accounts {
 
     static String configuration() {
         String limits = "{max_file: 200MB, max_streams: %d, max_consumers: %d}"
-                .formatted(Attacker.FURTHER_STREAMS + 1, Attacker.CONSUMERS);
+                .formatted(Attacker.IDLE_STREAMS + Attacker.FURTHER_STREAMS + 1, Attacker.CONSUMERS);
         return IntStream.range(0, ATTACKERS)
                 .mapToObj(number -> account(attacker(number), limits))
                 .collect(Collectors.joining(

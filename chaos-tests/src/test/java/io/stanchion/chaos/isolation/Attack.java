@@ -20,6 +20,8 @@ record Attack(Policy policy, Content content, Readers readers, Filters filters, 
         LAST_VALUE("'max_msgs_per_subject':1"),
         EXPIRING("'max_age':2000000000"),
         REPUBLISHED("'republish':{'src':'t.>','dest':'out.>'}"),
+        /** The account has many idle streams with wildcard subjects, with which each new stream is compared. */
+        CROWDED("'retention':'limits'"),
         /** Each further stream has this one and all the others as its sources. */
         SOURCED("'max_bytes':20000000");
 

@@ -30,9 +30,11 @@ import java.util.stream.Stream;
 final class Attacker {
     static final int CONSUMERS = 10;
     static final int FURTHER_STREAMS = 19;
+    static final int IDLE_STREAMS = 200;
 
     private static final Duration FLOOD = Duration.ofSeconds(3);
     private static final Duration STEP_LIMIT = Duration.ofSeconds(15);
+    private static final Duration BACKLOG_LIMIT = Duration.ofMinutes(2);
     private static final int SUBSCRIPTIONS = 30_000;
     private static final int CONNECTIONS_PER_NODE = 16;
     private static final int WINDOW_BYTES = 2 << 20;
@@ -44,6 +46,7 @@ final class Attacker {
     private final Connection nats;
     private final List<Socket> sockets = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private int idleStreams;
 
     Attacker(Attack attack, ProcessCluster cluster, String user) throws IOException, InterruptedException {
         this.attack = attack;
@@ -75,6 +78,8 @@ final class Attacker {
             }
             if (attack.policy() == Attack.Policy.SOURCED) {
                 addSourcingStreams();
+            } else if (attack.policy() == Attack.Policy.CROWDED) {
+                addIdleStreams();
             }
             flood();
         } finally {
@@ -86,6 +91,7 @@ final class Attacker {
                 nats.publish("$JS.API.STREAM.DELETE.S" + i, Frames.INBOX, new byte[0]);
             }
             call("STREAM.DELETE.T", "");
+            deleteIdleStreams();
             nats.close();
         }
     }
@@ -148,6 +154,29 @@ final class Attacker {
             return Frames.api(
                     "STREAM.CREATE.S" + own, "{'name':'S" + own + "','max_bytes':5000000,'sources':" + sources + "}");
         }));
+    }
+
+    /** Each has as many subjects as it may, and they begin like those of {@link Request#CREATE_STREAM}. Stops at the first refusal. */
+    private void addIdleStreams() throws InterruptedException {
+        boolean isDeep = attack.content() == Attack.Content.DEEP_SUBJECTS;
+        String tail = ".*" + ".a".repeat(isDeep ? 240 : 2);
+        String reply;
+        do {
+            String name = "I" + idleStreams++;
+            String subjects = Frames.array(isDeep ? 128 : 1024, n -> "'s.t.a." + name + "-" + n + tail + "'");
+            reply = call("STREAM.CREATE." + name, "{'name':'" + name + "','subjects':" + subjects + "}");
+        } while (idleStreams < IDLE_STREAMS && reply.contains("did_create"));
+    }
+
+    /** Later attacks need their memory. The requests fail until the nodes have worked off the flood, or dropped it. */
+    private void deleteIdleStreams() {
+        for (int i = 0; i < idleStreams; i++) {
+            String operation = "STREAM.DELETE.I" + i;
+            await().atMost(BACKLOG_LIMIT)
+                    .until(
+                            () -> call(operation, ""),
+                            reply -> reply.contains("success") || reply.contains("stream not found"));
+        }
     }
 
     private void flood() throws IOException {

@@ -140,7 +140,10 @@ final class ConsumerApi {
         };
     }
 
-    /** A deliver subject may change only while it has no listener. The log does not know that, so it refuses the first attempt. */
+    /**
+     * A deliver subject may change only while it has no listener. The log does not know that, so it refuses the first attempt. It also does so if
+     * a work queue has thousands of filters to compare, because such slow commands must enter the log one at a time.
+     */
     private static void put(ApiCall call, PutConsumerProto.Builder put) {
         call.append(CommandProto.newBuilder().setPutConsumer(put), applied -> {
             ConsumerCommandReply reply = applied.getConsumer();
@@ -149,6 +152,8 @@ final class ConsumerApi {
                 call.reportIdentity(reply.getStreamIdentity());
                 String name = reply.getName().isEmpty() ? put.getName() : reply.getName();
                 respondWithInfo(call, ConsumerQuery.newBuilder().setName(name).setAsCreated(reply.getCreated()));
+            } else if (reply.getNeedsFullOverlapCheck()) {
+                put(call, put.setFullOverlapCheck(true));
             } else if (!bound.isEmpty()
                     && put.getUnboundSubject().isEmpty()
                     && !hasListener(call.context().service().router(), Subject.of(bound), reply.getDeliverGroup())) {

@@ -256,6 +256,21 @@ class ApiRequestsTest {
     }
 
     @Test
+    void shouldProposeAConsumerAgainIfItNeedsAFullOverlapCheck() {
+        js.ask("$JS.API.CONSUMER.CREATE.S", "{'stream_name':'S','config':{'filter_subject':'s.a'}}");
+
+        js.applied(ReplyProto.newBuilder()
+                .setConsumer(ConsumerCommandReply.newBuilder()
+                        .setError(JetStreamError.CONSUMER_CREATE_FAILED.with("undecided"))
+                        .setNeedsFullOverlapCheck(true)));
+
+        assertThat(js.log.commands)
+                .extracting(command -> command.getPutConsumer().getFullOverlapCheck())
+                .containsExactly(false, true);
+        assertThat(js.answers).isEmpty();
+    }
+
+    @Test
     void shouldApplyTheDenialsOfASubjectToItsAliasInTheDomain() {
         SubjectRules publish = new SubjectRules(null, List.of(SubjectRules.Entry.parse("$JS.API.STREAM.DELETE.S")));
         PublishingClient ann = new StubSender("ann", new Permissions(publish, SubjectRules.ALL, 0, 0), 2);

@@ -16,6 +16,7 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.OverlapLimit;
 import io.stanchion.raftsm.model.SharedDurables;
 import io.stanchion.raftsm.model.Stream;
 import java.util.List;
@@ -51,8 +52,8 @@ record PutConsumer(PutConsumerProto proto) implements Command {
 
     CommandResult applyTo(Stream stream, EntryMetadata context, MachineState state) {
         JetStreamMembers members = JetStreamMembers.of(state, stream);
-        ConsumerConfigRules rules =
-                new ConsumerConfigRules(stream, state.settings().jetStream(), members.all());
+        OverlapLimit limit = proto.getFullOverlapCheck() ? OverlapLimit.FULL : OverlapLimit.QUICK;
+        ConsumerConfigRules rules = new ConsumerConfigRules(state, stream, members.all(), limit);
         String adjusted = proto.getPedantic() ? rules.adjustmentOf(proto.getConfig()) : "";
         if (!adjusted.isEmpty()) {
             return refused(JetStreamError.PEDANTIC.with(adjusted));
@@ -69,7 +70,11 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         error = error != null || known != null ? error : SharedDurables.checkNewName(state, stream, config);
         if (error != null) {
-            return refused(error);
+            boolean isUndecided = limit == OverlapLimit.QUICK
+                    && OverlapLimit.appliesAt(state.featureLevel())
+                    && error.equals(ConsumerConfigRules.TOO_MANY_FILTERS);
+            return CommandResult.refused(
+                    reply(ConsumerCommandReply.newBuilder().setError(error).setNeedsFullOverlapCheck(isUndecided)));
         } else if (known != null && mayBeBound(known.config(), config)) {
             return CommandResult.refused(reply(ConsumerCommandReply.newBuilder()
                     .setError(JetStreamError.CONSUMER_NAME_IN_USE.toProto())

@@ -5,6 +5,7 @@ import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.RunRecordCursor;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * channel is created, and otherwise a stream. Owned by the apply thread.
  */
 public final class ChannelStreamBridge {
-    /** The search for a channel within the subjects of a new stream ends after this many comparisons, so that it cannot block apply. */
+    /** Below the feature level of {@link OverlapLimit}, the search for a channel within the subjects of a new stream ends after this many comparisons. */
     private static final int COMPARISONS_MAX = 1_000_000;
 
     private final MachineState state;
@@ -227,19 +228,36 @@ public final class ChannelStreamBridge {
         if (stream != null) {
             stream.config().getSubjectsList().forEach(added::remove);
         }
-        return !added.isEmpty() && overlapsChannel(account, SubjectFilter.of(List.copyOf(added)))
-                ? JetStreamError.CHANNEL_OVERLAPS.toProto()
-                : null;
+        return added.isEmpty() ? null : checkOverlap(account, List.copyOf(added));
     }
 
-    private boolean overlapsChannel(String account, SubjectFilter subjects) {
+    private @Nullable ApiError checkOverlap(String account, List<String> subjects) {
+        if (!OverlapLimit.appliesAt(state.featureLevel())) {
+            return overlapsFirstChannels(account, SubjectFilter.of(subjects))
+                    ? JetStreamError.CHANNEL_OVERLAPS.toProto()
+                    : null;
+        }
+        PatternOverlapIndex index = OverlapLimit.FULL.indexOf(subjects, state.featureLevel());
+        for (Channel channel : state.channels()) {
+            if (ownsSubjectIn(account, channel)
+                    && !index.findOverlap(channel.subject().toStringUtf8()).isEmpty()) {
+                return JetStreamError.CHANNEL_OVERLAPS.toProto();
+            } else if (index.isExhausted()) {
+                return JetStreamError.INVALID_CONFIG.with("too many channels to compare in this account, use fewer");
+            }
+        }
+        return null;
+    }
+
+    private boolean overlapsFirstChannels(String account, SubjectFilter subjects) {
         return state.channels().stream()
                 .limit(COMPARISONS_MAX / subjects.patterns().size())
-                .anyMatch(channel -> !channel.isView()
-                        && exposure()
-                                .accountOf(QualifiedName.of(channel.name()))
-                                .equals(account)
-                        && subjects.matches(channel.subject()));
+                .anyMatch(channel -> ownsSubjectIn(account, channel) && subjects.matches(channel.subject()));
+    }
+
+    private boolean ownsSubjectIn(String account, Channel channel) {
+        return !channel.isView()
+                && exposure().accountOf(QualifiedName.of(channel.name())).equals(account);
     }
 
     /** Whether a stream has this configuration already. */

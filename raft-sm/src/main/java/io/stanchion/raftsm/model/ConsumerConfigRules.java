@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for the configuration of a consumer that depend on its stream, its account and the other consumers. The gateway checks all others. */
 public final class ConsumerConfigRules {
+    /** Comparing the filters of a work queue has reached the {@link OverlapLimit}. */
+    public static final ApiError TOO_MANY_FILTERS = JetStreamError.CONSUMER_CREATE_FAILED.with(
+            "too many subject filters to compare in this work queue, use fewer");
+
     private static final long MAX_ACK_PENDING = 1_000;
     private static final long EPHEMERAL_NANOS = 5_000_000_000L;
 
@@ -61,14 +65,20 @@ public final class ConsumerConfigRules {
     private final JetStreamSettings settings;
     private final JetStreamAccountLimits account;
     private final Collection<JetStreamMember> consumers;
+    private final OverlapLimit overlapLimit;
+    private final int featureLevel;
 
-    public ConsumerConfigRules(Stream stream, JetStreamLimits limits, Collection<JetStreamMember> consumers) {
+    public ConsumerConfigRules(
+            MachineState state, Stream stream, Collection<JetStreamMember> consumers, OverlapLimit overlapLimit) {
+        JetStreamLimits limits = state.settings().jetStream();
         this.stream = stream.config();
         this.isChannel = stream instanceof ChannelBackedStream;
         this.settings = limits.settings();
         this.account = AccountLimits.forReplicas(
                 limits.of(stream.account()), stream.config().getNumReplicas());
         this.consumers = consumers;
+        this.overlapLimit = overlapLimit;
+        this.featureLevel = state.featureLevel();
     }
 
     /** The lowest limit of {@code max_ack_pending}; {@code Long.MAX_VALUE} if there is none. */
@@ -176,8 +186,20 @@ public final class ConsumerConfigRules {
                             : JetStreamError.WORKQUEUE_REQUIRES_EXPLICIT_ACK)
                     .toProto();
         }
-        List<String> filters = JetStreamMemberState.filtersOf(config);
-        PatternOverlapIndex wanted = PatternOverlapIndex.of(filters);
+        ApiError overlap = checkOverlap(name, JetStreamMemberState.filtersOf(config));
+        if (overlap != null) {
+            return overlap;
+        }
+        return config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
+                ? null
+                : JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
+    }
+
+    private @Nullable ApiError checkOverlap(String name, List<String> filters) {
+        if (OverlapLimit.appliesAt(featureLevel) && isUnchanged(name, filters)) {
+            return null; // so the consumers of a work queue beyond the limit can still be changed
+        }
+        PatternOverlapIndex wanted = overlapLimit.indexOf(filters, featureLevel);
         for (JetStreamMember other : consumers) {
             if (other.name().equals(name) || StreamSources.isForCopy(other.config())) {
                 continue;
@@ -188,13 +210,16 @@ public final class ConsumerConfigRules {
             } else if (taken.isEmpty() || wanted.overlapsAny(taken)) {
                 return JetStreamError.WORKQUEUE_FILTER_NOT_UNIQUE.toProto();
             } else if (wanted.isExhausted()) {
-                return JetStreamError.CONSUMER_CREATE_FAILED.with(
-                        "too many subject filters to compare in this work queue, use fewer");
+                return TOO_MANY_FILTERS;
             }
         }
-        return config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
-                ? null
-                : JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
+        return null;
+    }
+
+    private boolean isUnchanged(String name, List<String> filters) {
+        return consumers.stream()
+                .anyMatch(known -> known.name().equals(name)
+                        && JetStreamMemberState.filtersOf(known.config()).equals(filters));
     }
 
     /** Whether one more consumer would exceed the limit of the stream or of the account. The consumers of mirrors and sources do not count. */

@@ -166,7 +166,7 @@ public final class StreamLoad {
     public @Nullable ApiError putConsumer(ExportedConsumer consumer, Requester requester, long source, long term) {
         removeConsumer(consumer.getName());
         JetStreamMembers members = JetStreamMembers.of(state, stream);
-        ConsumerConfigRules rules = new ConsumerConfigRules(stream, limits, members.all());
+        ConsumerConfigRules rules = new ConsumerConfigRules(state, stream, members.all(), OverlapLimit.FULL);
         ConsumerConfig config = rules.withDefaults(consumer.getConfig());
         ApiError error =
                 rules.isFull() ? JetStreamError.TOO_MANY_CONSUMERS.toProto() : rules.check(consumer.getName(), config);

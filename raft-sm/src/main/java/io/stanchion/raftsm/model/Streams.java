@@ -27,6 +27,7 @@ import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -390,8 +391,12 @@ public final class Streams {
     }
 
     private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
-        PatternOverlapIndex subjects = PatternOverlapIndex.of(wanted.getSubjectsList());
-        boolean usesIndex = featureLevel.getAsInt() >= FeatureLevel.MANY_CONSUMERS;
+        int level = featureLevel.getAsInt();
+        if (OverlapLimit.appliesAt(level) && stream != null && ownsAll(stream, wanted.getSubjectsList())) {
+            return null; // so an account beyond the limit can still change its streams
+        }
+        PatternOverlapIndex subjects = OverlapLimit.FULL.indexOf(wanted.getSubjectsList(), level);
+        boolean usesIndex = level >= FeatureLevel.MANY_CONSUMERS;
         for (Stream other : usesIndex ? candidatesFor(account, wanted.getSubjectsList()) : of(account)) {
             if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
                 return JetStreamError.SUBJECTS_OVERLAP.toProto();
@@ -401,6 +406,12 @@ public final class Streams {
             }
         }
         return null;
+    }
+
+    /** A staged stream does not own its subjects yet. */
+    private boolean ownsAll(Stream stream, List<String> subjects) {
+        return byId.containsKey(stream.channel().id())
+                && new LinkedHashSet<>(stream.config().getSubjectsList()).containsAll(subjects);
     }
 
     /** The name of a stream's channel. As for any channel, it tells which account is charged. */

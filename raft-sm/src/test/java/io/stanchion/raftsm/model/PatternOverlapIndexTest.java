@@ -87,6 +87,18 @@ class PatternOverlapIndexTest {
         assertThat(set.isExhausted()).isEqualTo(isExhausted);
     }
 
+    /** One for the pattern, one for each token up to the first wildcard, and then one more than the longest pattern of the set has tokens. */
+    @ParameterizedTest
+    @CsvSource({"x.b.c, 2", "a.x.c, 3", "a.*.other, 7"})
+    void shouldCountTheLookupsOfASearch(String other, int lookups) {
+        PatternOverlapIndex set = PatternOverlapIndex.of(List.of("a.b.c"));
+
+        assertThat(set.limitLookups(lookups).findOverlap(other)).isEmpty();
+        assertThat(set.isExhausted()).isFalse();
+        assertThat(set.limitLookups(lookups - 1).findOverlap(other)).isEmpty();
+        assertThat(set.isExhausted()).isTrue();
+    }
+
     @Test
     void shouldCompareInAlphabeticalOrderUntilTheStepsAreUsedUp() {
         PatternOverlapIndex set = PatternOverlapIndex.of(List.of("z.*", "y.*"));

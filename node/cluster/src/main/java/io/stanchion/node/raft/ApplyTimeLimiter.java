@@ -27,10 +27,13 @@ final class ApplyTimeLimiter {
     /** The expected time rises at once, and falls by at most this factor with each answer. */
     private static final int DECAY = 4;
 
-    /** A configuration is compared with the others of its account or stream, subject by subject. */
-    private static final long CONFIG_NANOS = NANOS_MAX / 16;
+    /** Even one short pattern may be compared with all subjects of an account, or with all filters of a work queue. */
+    private static final long OVERLAP_CHECK_NANOS = NANOS_MAX;
 
-    private static final long CONFIG_BYTE_NANOS = 10_000;
+    /** The filters of a consumer are indexed, and compared with a limited number of others. */
+    private static final long CONSUMER_CONFIG_NANOS = NANOS_MAX / 16;
+
+    private static final long CONSUMER_CONFIG_BYTE_NANOS = 10_000;
 
     /** A search among stored messages or subscriptions. */
     private static final long SEARCH_NANOS = NANOS_MAX / 256;
@@ -108,14 +111,22 @@ final class ApplyTimeLimiter {
                 || !conditions.getExpectedSubject().isEmpty();
     }
 
-    private static long nanosMinOf(CommandProto command) {
+    private static boolean hasFullOverlapCheck(CommandProto command) {
         StreamCommand stream = command.getStream();
-        if (command.hasPutConsumer()
-                || stream.hasCreate()
+        return stream.hasCreate()
                 || stream.hasUpdate()
                 || stream.getLoad().hasBegin()
-                || stream.getLoad().hasConsumer()) {
-            return CONFIG_NANOS + CONFIG_BYTE_NANOS * command.getSerializedSize();
+                || stream.getLoad().hasFinish()
+                || stream.getLoad().hasConsumer()
+                || command.getPutConsumer().getFullOverlapCheck();
+    }
+
+    private static long nanosMinOf(CommandProto command) {
+        StreamCommand stream = command.getStream();
+        if (hasFullOverlapCheck(command)) {
+            return OVERLAP_CHECK_NANOS;
+        } else if (command.hasPutConsumer()) {
+            return CONSUMER_CONFIG_NANOS + CONSUMER_CONFIG_BYTE_NANOS * command.getSerializedSize();
         }
         return switch (command.getCommandCase()) {
             case STREAM ->

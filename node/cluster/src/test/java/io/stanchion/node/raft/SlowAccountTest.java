@@ -6,11 +6,15 @@ import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The account {@code EVE} sends work that takes long to apply. */
 class SlowAccountTest extends LogFixture {
@@ -79,11 +83,11 @@ class SlowAccountTest extends LogFixture {
     }
 
     @Test
-    void shouldHoldBackABurstOfLargeConfigurationsBeforeAnyIsMeasured() {
+    void shouldHoldBackABurstOfNewStreamsBeforeAnyIsMeasured() {
         StreamCommand create = StreamCommand.newBuilder()
                 .setAccount("EVE")
                 .setName("S")
-                .setCreate(StreamConfig.newBuilder().setName("S").addSubjects("x".repeat(10_000)))
+                .setCreate(StreamConfig.newBuilder().setName("S").addSubjects("s"))
                 .build();
         for (int i = 0; i < 16; i++) {
             log.append("", CommandProto.newBuilder().setStream(create).build(), reply -> {});
@@ -104,6 +108,24 @@ class SlowAccountTest extends LogFixture {
                         CommandProto.CommandCase.TICK,
                         CommandProto.CommandCase.STREAM,
                         CommandProto.CommandCase.APPEND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1, 10", "false, 10000, 1", "true, 1, 1"})
+    void shouldHoldBackABurstOfConsumersThatAreLargeOrFullyChecked(
+            boolean isFullyChecked, int filterBytes, int proposed) {
+        PutConsumerProto.Builder put = PutConsumerProto.newBuilder()
+                .setAccount("EVE")
+                .setFullOverlapCheck(isFullyChecked)
+                .setConfig(ConsumerConfig.newBuilder().setFilterSubject("x".repeat(filterBytes)));
+        for (int i = 0; i < 10; i++) {
+            log.append("", CommandProto.newBuilder().setPutConsumer(put).build(), reply -> {});
+        }
+        turn();
+
+        assertThat(leader.attempts)
+                .flatMap(attempt -> attempt.batch.getCommandsList())
+                .hasSize(proposed);
     }
 
     @Test

@@ -65,6 +65,9 @@ public final class FeatureLevel {
     /** A dead letter can be sent back after its original was deleted. */
     public static final int LETTER_REFERENCES = 11;
 
+    /** A check for overlapping subjects or filters looks up a limited number of tokens. */
+    public static final int OVERLAP_LOOKUPS = 12;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -80,7 +83,8 @@ public final class FeatureLevel {
                 "0.1.0 with mapping functions",
                 "0.1.0 with order per key",
                 "0.1.0 with tiered storage",
-                "0.1.0 with resends of deleted messages");
+                "0.1.0 with resends of deleted messages",
+                "0.1.0 with bounded overlap checks");
     }
 
     /** The level that a command needs, if it is not the first one. */
