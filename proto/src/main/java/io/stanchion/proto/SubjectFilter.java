@@ -4,6 +4,7 @@ import static io.stanchion.proto.Wildcards.isOneToken;
 import static io.stanchion.proto.Wildcards.isRest;
 
 import com.google.protobuf.ByteString;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,8 @@ public final class SubjectFilter {
 
     /** Ordered token by token. So the patterns that begin with the same tokens are adjacent, and form a trie that needs no nodes. */
     private final List<Pattern> sorted;
+
+    private final int comparisons;
 
     /** @param literalBytes the length of the text before the first wildcard */
     public record Pattern(ByteString text, int literalBytes) {
@@ -58,10 +61,10 @@ public final class SubjectFilter {
         }
 
         /** One bit for each token that is {@code *}. */
-        private long shape() {
-            long shape = 0;
+        private BitSet shape() {
+            BitSet shape = new BitSet();
             for (int at = 0, token = 0; at < text.size(); at = tokenEnd(text, at) + 1, token++) {
-                shape |= isOneToken(text, at) ? 1L << token : 0;
+                shape.set(token, isOneToken(text, at));
             }
             return shape;
         }
@@ -69,6 +72,7 @@ public final class SubjectFilter {
 
     private SubjectFilter(List<Pattern> patterns) {
         this.patterns = patterns;
+        comparisons = comparisonsOf(patterns);
         sorted = patterns.size() <= COMPARED_MAX
                 ? patterns
                 : patterns.stream().sorted(SubjectFilter::compare).toList();
@@ -142,9 +146,19 @@ public final class SubjectFilter {
         return Pattern.of(pattern).isLiteral();
     }
 
-    /** About how often {@link #matches} reads a subject: one binary search for each set of positions at which patterns have wildcards. */
+    /**
+     * About how often {@link #matches} reads a subject: one binary search for each set of positions at which patterns have wildcards. Apply decides
+     * by this number, so changing it needs a new feature level.
+     */
     public int comparisons() {
-        long shapes = patterns.stream().mapToLong(Pattern::shape).distinct().count();
+        return comparisons;
+    }
+
+    private static int comparisonsOf(List<Pattern> patterns) {
+        if (patterns.size() <= COMPARED_MAX) {
+            return patterns.size();
+        }
+        long shapes = patterns.stream().map(Pattern::shape).distinct().count();
         int depth = Integer.SIZE - Integer.numberOfLeadingZeros(patterns.size());
         return (int) Math.min(patterns.size(), shapes * (COMPARED_MAX + depth));
     }

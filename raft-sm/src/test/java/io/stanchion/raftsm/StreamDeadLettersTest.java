@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ResendReply;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -10,6 +11,7 @@ import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.model.version.FeatureLevel;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -118,6 +120,67 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
         assertThat(after(990)).as("a whole ack wait").isEmpty();
         assertThat(after(10)).containsExactly("i 1 x3 #3 +0");
         assertThat(after(1_000)).isEmpty();
+    }
+
+    /** Its subject and that of its dead letter are long. */
+    private void terminateCostlyMessage(Retention ofTarget) {
+        String tail = ".xxxxxxx".repeat(130);
+        leader.apply(StreamLog.upgrade());
+        createStream(Retention.INTEREST);
+        dead.put(leader, DeadLetterStream.config().setRetention(ofTarget));
+        put(failing().setDeadLetterSubject("dead" + tail));
+        publish("s" + tail);
+        pull("i", batch(1));
+        assertThat(after(0)).hasSize(1);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+    }
+
+    private void putConsumer(String stream, ConsumerConfig.Builder config) {
+        CommandProto.Builder command = StreamLog.put(config.getDurableName(), config).toBuilder();
+        command.getPutConsumerBuilder().setStream(stream);
+        assertThat(leader.apply(command.build()).getConsumer().getCreated()).isTrue();
+    }
+
+    private void addCostlyFilters(String stream) {
+        putConsumer(stream, MatchingCostTest.withCostlyFilters("A"));
+        putConsumer(stream, MatchingCostTest.withCostlyFilters("B"));
+    }
+
+    @Test
+    void shouldKeepAMessageIfTheTargetCannotTellWhetherAConsumerNeedsIt() {
+        terminateCostlyMessage(Retention.INTEREST);
+        addCostlyFilters("DEAD");
+
+        moveLetters();
+
+        assertThat(problem()).contains("too many filters");
+        assertThat(log.content().messages()).isOne();
+    }
+
+    @Test
+    void shouldRefuseAResendIfFindingTheOtherConsumersTakesTooLong() {
+        terminateCostlyMessage(Retention.LIMITS);
+        moveLetters();
+        addCostlyFilters(StreamLog.STREAM);
+
+        assertThat(dead.resend(leader).getError().toString()).contains("too many filters");
+    }
+
+    @Test
+    void shouldMoveALetterAlthoughTheSearchForItsTargetUsesUpTheWork() {
+        terminateCostlyMessage(Retention.INTEREST);
+        dead.put(
+                leader,
+                DeadLetterStream.config()
+                        .setRetention(Retention.INTEREST)
+                        .addAllSubjects(IntStream.range(0, 1_000)
+                                .mapToObj(i -> "t.*." + i)
+                                .toList()));
+        putConsumer("DEAD", explicit());
+
+        moveLetters();
+
+        assertThat(dead.letters).hasSize(1);
     }
 
     @Test

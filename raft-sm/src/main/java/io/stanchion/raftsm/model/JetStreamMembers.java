@@ -403,8 +403,21 @@ public final class JetStreamMembers implements StreamConsumers {
 
     @Override
     public LongPredicate neededOf(ByteString subject) {
-        List<JetStreamMember> matching = matching(subject);
-        if (stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE) {
+        return neededBy(matching(subject));
+    }
+
+    /** A matching consumer is a reason to remove a message from a work queue, and a reason to keep it in any other stream. */
+    @Override
+    public LongPredicate possiblyNeededOf(ByteString subject) {
+        return neededBy(isWorkQueue() ? List.of() : possiblyMatching(subject));
+    }
+
+    private boolean isWorkQueue() {
+        return stream.config().getRetention() == StreamConfig.Retention.WORKQUEUE;
+    }
+
+    private LongPredicate neededBy(List<JetStreamMember> matching) {
+        if (isWorkQueue()) {
             return sequence -> !acknowledged.encloses(sequence, sequence) && !isTaken(matching, sequence);
         }
         return sequence -> {
@@ -429,9 +442,14 @@ public final class JetStreamMembers implements StreamConsumers {
 
     /** A member may be listed more than once. The order differs between replicas, so it must not decide anything. */
     List<JetStreamMember> matching(ByteString subject) {
+        List<JetStreamMember> found = possiblyMatching(subject);
+        found.removeIf(member -> !member.filter().matches(subject));
+        return found;
+    }
+
+    private List<JetStreamMember> possiblyMatching(ByteString subject) {
         List<JetStreamMember> found = new ArrayList<>();
         byFilter.forEachBucket(subject, found::addAll);
-        found.removeIf(member -> !member.filter().matches(subject));
         return found;
     }
 
@@ -452,11 +470,13 @@ public final class JetStreamMembers implements StreamConsumers {
         if (filterCount < WorkBudget.CONSUMERS_PER_MESSAGE || featureLevel() < FeatureLevel.SELECTIVE_RETENTION) {
             return new Candidates(count(), filterCount);
         }
-        List<JetStreamMember> found = new ArrayList<>();
-        byFilter.forEachBucket(subject, found::addAll);
+        List<JetStreamMember> found = possiblyMatching(subject);
         int filters = 1; // the search itself
+        boolean countsComparisons = featureLevel() >= FeatureLevel.TOKEN_COSTS;
         for (JetStreamMember member : found) {
-            filters += member.filter().patterns().size();
+            SubjectFilter filter = member.filter();
+            filters +=
+                    countsComparisons ? filter.comparisons() : filter.patterns().size();
         }
         return new Candidates(found.size(), filters);
     }

@@ -271,6 +271,12 @@ public final class Resending {
         } else if (!couldStore(stream, subject) || !to.filter().matches(subject)) {
             reply.addMissing(letter.getLetterSequence());
             return true;
+        } else if (stream.hasTooManyFiltersFor(subject)) {
+            return refuse(stream, StreamDeadLetters.TOO_MANY_FILTERS);
+        }
+        if (state.featureLevel() >= FeatureLevel.TOKEN_COSTS) {
+            int filters = stream.consumers().candidatesFor(subject).filters();
+            stream.askingWork().spend(state.streams().matchingCostOf(subject).of(filters));
         }
         List<JetStreamMember> matching = JetStreamMembers.of(stream).matching(subject);
         matching.removeIf(to::equals);

@@ -392,12 +392,21 @@ public sealed class Stream permits ChannelBackedStream {
         return streams.askingWork(account);
     }
 
+    /** Whether it would take too long to find the consumers of this subject. Then {@link #neededOf} may keep messages that nobody needs. */
+    final boolean hasTooManyFiltersFor(ByteString subject) {
+        return streams.matchingCostOf(subject)
+                .isExcessive(consumers.candidatesFor(subject).filters());
+    }
+
     /** Which messages of a subject the retention policy keeps. Spends work now, and for each message that is tested. */
     final LongPredicate neededOf(ByteString subject, WorkBudget work) {
         StreamConsumers.Candidates asked = consumers.candidatesFor(subject);
         int filters = asked.filters() + streams.copies().filterCount(this);
-        work.spend(WorkBudget.ofMatching(subject, filters));
-        LongPredicate isNeeded = streams.copies().neededOf(this, subject);
+        MatchingCost cost = streams.matchingCostOf(subject);
+        work.spend(cost.of(filters));
+        LongPredicate byConsumers =
+                cost.isExcessive(asked.filters()) ? consumers.possiblyNeededOf(subject) : consumers.neededOf(subject);
+        LongPredicate isNeeded = streams.copies().neededOf(this, subject, byConsumers);
         return sequence -> {
             work.spend(asked.consumers() / WorkBudget.CONSUMERS_PER_MESSAGE);
             return isNeeded.test(sequence);

@@ -18,6 +18,11 @@ public interface StreamConsumers {
             }
 
             @Override
+            public LongPredicate possiblyNeededOf(ByteString subject) {
+                return neededOf(subject);
+            }
+
+            @Override
             public int count() {
                 return 0;
             }
@@ -48,6 +53,9 @@ public interface StreamConsumers {
     /** Which messages of a subject the retention policy keeps. Never asked if the policy is {@code LIMITS}. */
     LongPredicate neededOf(ByteString subject);
 
+    /** Keeps all that {@link #neededOf} keeps, and possibly more, because it compares no filter with the subject. */
+    LongPredicate possiblyNeededOf(ByteString subject);
+
     int count();
 
     /** Without the direct consumers, which no list shows. */
@@ -56,7 +64,7 @@ public interface StreamConsumers {
     /** The work of {@link #neededOf}: it matches a subject with the filters, and asks the consumers about each message. */
     record Candidates(int consumers, int filters) {}
 
-    /** A consumer without a filter counts as one filter. */
+    /** A consumer without a filter counts as one filter. Many similar filters of one consumer may count as fewer. */
     Candidates candidatesFor(ByteString subject);
 
     /** Returns why the consumers do not allow this configuration, or null if they do. */

@@ -14,6 +14,7 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChunkedData;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves pending messages of JetStream consumers to other streams of their accounts, for one command. Owned by the apply thread. */
 public final class StreamDeadLetters {
+    static final String TOO_MANY_FILTERS = "has too many filters to compare with the subject; delete some consumers";
+
     private static final ApiError OVERLOADED =
             JetStreamError.STORE_FAILED.with("too many subjects and filters to search at once; use fewer wildcards");
 
@@ -54,6 +57,9 @@ public final class StreamDeadLetters {
             return reply.setLate(true).build();
         }
         Address address = new Address(member.stream().account(), StreamRecordCursor.firstSubject(letter));
+        // The search may use up the work. If that refused the letter, each attempt would fail.
+        boolean mayAsk = state.featureLevel() >= FeatureLevel.TOKEN_COSTS
+                && member.stream().askingWork().isLeft();
         if (!targets.containsKey(address) && !trySearch(address)) {
             return reply.setError(OVERLOADED).build();
         }
@@ -64,6 +70,7 @@ public final class StreamDeadLetters {
         } else if (target.equals(member.stream())) {
             return reply.setLoop(true).build();
         } else if (target.config().getRetention() == StreamConfig.Retention.INTEREST
+                && !mayAsk
                 && !target.askingWork().isLeft()) {
             return reply.setError(OVERLOADED).build();
         } else if (target.config().hasSubjectTransform()) {
@@ -140,6 +147,9 @@ public final class StreamDeadLetters {
         } else if (config.getMaxBytes() > 0
                 && StreamAppender.sizeOfMessage(config, record.subject(), record) > config.getMaxBytes()) {
             return errorOf(target, "is smaller than the message; raise its max_bytes");
+        } else if (config.getRetention() == StreamConfig.Retention.INTEREST
+                && target.hasTooManyFiltersFor(record.subject())) {
+            return errorOf(target, TOO_MANY_FILTERS);
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
                 && !target.neededOf(record.subject(), target.askingWork())
                         .test(target.content().last() + 1)) {

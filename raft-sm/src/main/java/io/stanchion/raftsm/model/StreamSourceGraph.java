@@ -93,8 +93,7 @@ final class StreamSourceGraph {
      * Which messages of a subject the retention policy keeps. A message stays until each copy has it. In a work queue, a copy also takes the
      * message from the consumers.
      */
-    LongPredicate neededOf(Stream from, ByteString subject) {
-        LongPredicate byConsumers = from.consumers().neededOf(subject);
+    LongPredicate neededOf(Stream from, ByteString subject, LongPredicate byConsumers) {
         List<CopySource> readers = readersOf(from);
         if (readers.isEmpty()) {
             return byConsumers;

@@ -47,9 +47,6 @@ public final class Streams {
     /** Spreads the bits of a time, whose lowest digits may always be the same. */
     private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
-    /** Covers a stream with a dozen wildcards, so that any number of such streams never makes a search fail. */
-    private static final int FREE_SEARCH_WORK = 16;
-
     /** Further accounts wait for the next tick, which follows at once. */
     private static final int TICK_ACCOUNTS_MAX = 16;
 
@@ -264,15 +261,20 @@ public final class Streams {
         work.clear();
     }
 
+    MatchingCost matchingCostOf(ByteString subject) {
+        return new MatchingCost(subject, featureLevel.getAsInt());
+    }
+
     /** Pays for asking each stream of an account whether it {@link Stream#takes} a subject. Returns false if the present entry has asked too much. */
     boolean trySpendOnSearch(String account, ByteString subject) {
         if (!hasWorkShares()) {
             return true;
         }
         WorkBudget asking = askingWork(account);
+        MatchingCost matching = matchingCostOf(subject);
         long cost = 0;
         for (Stream stream : of(account)) {
-            cost += Math.max(0, WorkBudget.ofMatching(subject, stream.wildcardSubjects()) - FREE_SEARCH_WORK);
+            cost += matching.ofSearch(stream.wildcardSubjects());
         }
         boolean isAllowed = cost == 0 || asking.isLeft();
         asking.spend(cost);

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.model;
 
-import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.version.FeatureLevel;
@@ -20,13 +19,8 @@ public final class WorkBudget {
     static final int SCANNED_ROW = 8;
     static final int ROW = 64;
 
-    /** Asking this many consumers about a message costs as much as looking at it. So does matching this many bytes with a filter. */
+    /** Asking this many consumers about a message costs as much as looking at it. */
     static final int CONSUMERS_PER_MESSAGE = 16;
-
-    private static final int MATCHED_BYTES_PER_MESSAGE = 32;
-
-    /** Each filter costs this many bytes besides those of the subject. */
-    private static final int FILTER_BYTES = 16;
 
     /** Reading a subject from the index, or rewriting a run, costs as much as looking at a message for this many bytes. */
     static final int STORED_BYTES_PER_MESSAGE = 64;
@@ -94,11 +88,6 @@ public final class WorkBudget {
         if (isInterrupted.getAsBoolean()) {
             throw new CancellationException();
         }
-    }
-
-    /** The cost of matching a subject with this many filters. */
-    static long ofMatching(ByteString subject, int filters) {
-        return (long) filters * (FILTER_BYTES + subject.size()) / MATCHED_BYTES_PER_MESSAGE;
     }
 
     boolean isLeft() {

@@ -68,6 +68,9 @@ public final class FeatureLevel {
     /** A check for overlapping subjects or filters looks up a limited number of tokens. */
     public static final int OVERLAP_LOOKUPS = 12;
 
+    /** Matching a subject is charged for its tokens, and retention spends limited time on the filters for one subject. */
+    public static final int TOKEN_COSTS = 13;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -84,7 +87,8 @@ public final class FeatureLevel {
                 "0.1.0 with order per key",
                 "0.1.0 with tiered storage",
                 "0.1.0 with resends of deleted messages",
-                "0.1.0 with bounded overlap checks");
+                "0.1.0 with bounded overlap checks",
+                "0.1.0 with bounded matching");
     }
 
     /** The level that a command needs, if it is not the first one. */
