@@ -244,14 +244,18 @@ final class StreamConfigValidator {
                     Wildcards.overlap(SYSTEM_API, text) && !SYSTEM_EVENTS.covers(subject),
                     "subjects that overlap with system api require no-ack to be true");
         }
-        invalidIf(
-                SubjectAuthorizer.isInternal(subject),
-                "subject " + GoQuote.quote(text)
-                        + " is reserved for inboxes, NATS Streaming or other servers; choose another subject");
-        invalidIf(
-                !SubjectAuthorizer.mayCapture(user, subject),
-                "permissions violation for stream subject " + GoQuote.quote(text)
-                        + "; the user needs the permission to subscribe to it");
+        if (SubjectAuthorizer.isInternal(subject)) {
+            throw new ApiException(
+                    JetStreamError.INVALID_CONFIG,
+                    "subject " + GoQuote.quote(text)
+                            + " is reserved for inboxes, NATS Streaming or other servers; choose another subject");
+        }
+        if (!SubjectAuthorizer.mayCapture(user, subject)) {
+            throw new ApiException(
+                    JetStreamError.INVALID_CONFIG,
+                    "permissions violation for stream subject " + GoQuote.quote(text)
+                            + "; the user needs the permission to subscribe to it");
+        }
     }
 
     private static void invalidIf(boolean condition, String reason) throws ApiException {

@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.node.raft.TimeBudget;
 import java.util.function.LongSupplier;
 
 /** The time that the leader may spend on matching messages with the filters of one account. Owned by the thread {@code leader-term}. */
@@ -13,14 +14,13 @@ final class FilterTimeBudget {
     private static final long FOLLOWING_NANOS_MAX = 100_000_000L;
 
     private final LongSupplier clock;
-    private long leftNanos = BURST_NANOS;
-    private long filledNanos;
+    private final TimeBudget matching;
     private long lastIteration;
     private long followingNanos;
 
     FilterTimeBudget(LongSupplier clock) {
         this.clock = clock;
-        filledNanos = clock.getAsLong();
+        matching = new TimeBudget(TIME_PART, BURST_NANOS, clock);
     }
 
     /** Limits the estimated time in one iteration, which takes all entries that were applied during the one before. */
@@ -32,19 +32,15 @@ final class FilterTimeBudget {
 
     /**
      * Runs the task if the estimated time is left, and charges the time that it has taken. The estimate can be several times too low on a slow
-     * or busy machine. The debt is limited, because that time may include a pause of the process.
+     * or busy machine.
      */
     boolean tryRun(long estimatedNanos, Runnable task) {
-        long now = clock.getAsLong();
-        leftNanos = Math.min(BURST_NANOS, leftNanos + (now - filledNanos) / TIME_PART);
-        filledNanos = now;
-        if (estimatedNanos > leftNanos) {
+        if (estimatedNanos > matching.leftNanos()) {
             return false;
         }
+        long start = clock.getAsLong();
         task.run();
-        filledNanos = clock.getAsLong();
-        long takenNanos = filledNanos - now;
-        leftNanos = Math.max(-BURST_NANOS, leftNanos - takenNanos + takenNanos / TIME_PART);
+        matching.spend(clock.getAsLong() - start);
         return true;
     }
 }

@@ -82,16 +82,63 @@ class SlowAccountTest extends LogFixture {
         assertThat(inFlightOf("EVE")).isEqualTo(3_000);
     }
 
-    @Test
-    void shouldHoldBackABurstOfNewStreamsBeforeAnyIsMeasured() {
+    private void createStreams(int count) {
         StreamCommand create = StreamCommand.newBuilder()
                 .setAccount("EVE")
                 .setName("S")
                 .setCreate(StreamConfig.newBuilder().setName("S").addSubjects("s"))
                 .build();
-        for (int i = 0; i < 16; i++) {
+        for (int i = 0; i < count; i++) {
             log.append("", CommandProto.newBuilder().setStream(create).build(), reply -> {});
         }
+    }
+
+    /** Answers without letting time pass, until nothing more is proposed. Returns the number of batches. */
+    private int answerCommands(int micros) {
+        int answered = 0;
+        for (turn(); !leader.open().isEmpty(); turn()) {
+            ManualBatchSubmitter.Attempt attempt = leader.last();
+            attempt.answer(attempt.apply().toBuilder().addApplyMicros(micros).build());
+            answered++;
+        }
+        return answered;
+    }
+
+    @Test
+    void shouldGiveSlowChecksForOverlapAnEighthOfTheTime() {
+        createStreams(100);
+        assertThat(answerCommands(105_000)).as("the burst").isEqualTo(3);
+
+        for (int i = 0; i < 3; i++) {
+            pass(399 * MILLI);
+            assertThat(leader.open()).isEmpty();
+            pass(MILLI);
+            assertThat(answerCommands(55_000)).isOne();
+        }
+        publishIn("EVE", 1);
+        assertThat(inFlightOf("EVE")).isOne();
+    }
+
+    @Test
+    void shouldNotDelayOrdinaryStreams() {
+        createStreams(100);
+
+        assertThat(answerCommands(5_000)).isEqualTo(100);
+    }
+
+    @Test
+    void shouldDelayACheckForAtMostASecond() {
+        createStreams(4);
+        assertThat(answerCommands(20_000_000)).isEqualTo(3);
+
+        pass(SECOND);
+
+        assertThat(answerCommands(100)).isOne();
+    }
+
+    @Test
+    void shouldHoldBackABurstOfNewStreamsBeforeAnyIsMeasured() {
+        createStreams(16);
         publishIn("EVE", 1);
         log.append(
                 "",
