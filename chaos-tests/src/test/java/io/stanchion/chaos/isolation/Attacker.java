@@ -87,11 +87,9 @@ final class Attacker {
                 socket.close();
             }
             threads.shutdown();
-            for (int i = 0; i < FURTHER_STREAMS; i++) {
-                nats.publish("$JS.API.STREAM.DELETE.S" + i, Frames.INBOX, new byte[0]);
-            }
-            call("STREAM.DELETE.T", "");
-            deleteIdleStreams();
+            deleteStream("T");
+            IntStream.range(0, FURTHER_STREAMS).forEach(i -> deleteStream("S" + i));
+            IntStream.range(0, idleStreams).forEach(i -> deleteStream("I" + i));
             nats.close();
         }
     }
@@ -168,15 +166,15 @@ final class Attacker {
         } while (idleStreams < IDLE_STREAMS && reply.contains("did_create"));
     }
 
-    /** Later attacks need their memory. The requests fail until the nodes have worked off the flood, or dropped it. */
-    private void deleteIdleStreams() {
-        for (int i = 0; i < idleStreams; i++) {
-            String operation = "STREAM.DELETE.I" + i;
-            await().atMost(BACKLOG_LIMIT)
-                    .until(
-                            () -> call(operation, ""),
-                            reply -> reply.contains("success") || reply.contains("stream not found"));
-        }
+    /**
+     * The request fails until the nodes have worked off a part of the flood, or dropped it. If the stream stayed, its queued purges and reads would
+     * run for minutes, and a later attack would be that of several accounts.
+     */
+    private void deleteStream(String name) {
+        await().atMost(BACKLOG_LIMIT)
+                .until(
+                        () -> call("STREAM.DELETE." + name, ""),
+                        reply -> reply.contains("success") || reply.contains("stream not found"));
     }
 
     private void flood() throws IOException {
@@ -225,7 +223,7 @@ final class Attacker {
     private String request(String subject, String payload) throws InterruptedException {
         Message reply = nats.request(subject, payload.getBytes(US_ASCII), STEP_LIMIT);
         String text = reply == null ? "error: no reply" : new String(reply.getData(), US_ASCII);
-        if (text.contains("error")) {
+        if (text.contains("error") && !subject.contains("STREAM.DELETE")) {
             System.out.println(subject + ": " + text);
         }
         return text;
