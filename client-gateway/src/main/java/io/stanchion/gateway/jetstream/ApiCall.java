@@ -217,7 +217,7 @@ final class ApiCall {
     void query(Query.Builder query, Step<QueryReply> next) {
         LeaderRequest request =
                 service.newRequest(login).setRead(query.setStream(stream())).build();
-        context.pacer().submit(replyTo, request, () -> {}, (reply, onAnswered) -> {
+        context.pacer().submitApiQuery(user(), replyTo, request, (reply, onAnswered) -> {
             onQueryReply(reply, next);
             execute(Runnable::run, onAnswered); // after the step that responds
         });

@@ -24,6 +24,7 @@ public final class JetStreamService implements AutoCloseable {
     private final JetStreamContext context;
     private final String domain;
     private final ApiResponseSender responses;
+    private final QueryPacer pacer;
     private final AdvisoryPublisher advisories;
     private final ApiDispatcher api;
     private final PullRequestHandler pulls;
@@ -41,6 +42,7 @@ public final class JetStreamService implements AutoCloseable {
         FencedRefusalSender refusals = new FencedRefusalSender(context.log());
         this.context = context;
         this.domain = context.settings().get().getDomain();
+        this.pacer = new QueryPacer(context);
         this.responses = new ApiResponseSender(context.router(), context.timers());
         this.advisories = new AdvisoryPublisher(context, domain);
         this.pulls = new PullRequestHandler(context, responses);
@@ -52,7 +54,7 @@ public final class JetStreamService implements AutoCloseable {
                         refusals,
                         advisories,
                         new ApiCounters(),
-                        new QueryPacer(context),
+                        pacer,
                         this::placementClusterOf),
                 pulls);
         this.publishing = new PublishContext(
@@ -156,9 +158,9 @@ public final class JetStreamService implements AutoCloseable {
         return api.counters().errors();
     }
 
-    /** Whether no response is waiting for a reconnecting client. */
+    /** Whether no response is waiting for a reconnecting client, and no query for its turn in a burst. */
     public boolean hasAnsweredAll() {
-        return responses.areSent();
+        return !pacer.hasBurst() && responses.areSent();
     }
 
     /** Stops accepting requests and messages. Those that are under way are still answered. */

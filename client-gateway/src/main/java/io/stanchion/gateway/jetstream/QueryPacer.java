@@ -5,12 +5,15 @@ import io.stanchion.fair.FairQueue;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.OutputBacklog;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.router.AnnouncedPath;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +24,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader returns a query that would wait for object storage. That query starts again in a second queue, which pauses no client. So a hanging
  * store delays no other query.
+ *
+ * <p>A burst of queries of the JSON API is paced wherever their inboxes are. Each travels to the leader in a frame of its own, and tens of thousands
+ * of frames in the mesh would delay the messages of all accounts by seconds.
  */
 final class QueryPacer implements OutputBacklog {
     /** Each may add 1 MB to a queue, in which the messages of other accounts wait behind it. */
     static final int RUNNING_MAX = 8;
+
+    /** This many queries of the JSON API run without a queue. From the queue of a burst, twice as many run, half of them for one user. */
+    private static final int API_RUNNING_MAX = 256;
 
     /** The heap that a waiting query takes besides its subjects and its body. */
     static final int OVERHEAD_BYTES = 1024;
@@ -33,7 +42,7 @@ final class QueryPacer implements OutputBacklog {
     static final int OFFLOADED_BYTES_MAX = 1 << 20;
 
     /** As long as any call waits for the leader. */
-    private static final long OFFLOADED_MILLIS_MAX = 4_000;
+    private static final long WAIT_MILLIS_MAX = 4_000;
 
     private static final LeaderReply UNAVAILABLE =
             LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
@@ -42,14 +51,17 @@ final class QueryPacer implements OutputBacklog {
     private static final long POLL_MILLIS = 2;
 
     private final JetStreamContext context;
+    private final Semaphore unpaced = new Semaphore(API_RUNNING_MAX);
 
     // Guarded by this. The paths take turns, so a congested path holds up only its own queries.
     private final FairQueue<Waiting> queue = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
     private final FairQueue<Waiting> offloaded = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
+    private final FairQueue<Waiting> burst =
+            new FairQueue<>(new ConcurrencyLimits(2 * API_RUNNING_MAX, 2 * API_RUNNING_MAX, API_RUNNING_MAX));
     private long offloadedBytes;
     private boolean isPollScheduled;
 
-    private record Waiting(NextHop.Path path, Consumer<Runnable> query) {}
+    private record Waiting(NextHop.@Nullable Path path, Consumer<Runnable> query) {}
 
     /** Sends the response to a query, on any thread. */
     @FunctionalInterface
@@ -64,17 +76,54 @@ final class QueryPacer implements OutputBacklog {
 
     /** @param onStarted runs before the first call to the leader: now, or later on any thread */
     void submit(@Nullable ReplyAddress to, LeaderRequest request, Runnable onStarted, Responder responder) {
-        if (to != null && context.router().destination(to.subject(), to.recipient()) instanceof AnnouncedPath path) {
-            new RemoteQuery(to, path, request, responder).submit(onStarted);
+        AnnouncedPath path = remotePath(to);
+        if (path != null) {
+            new PacedQuery(to, path, path.connection(), request, responder).submit(onStarted);
         } else {
             onStarted.run();
             context.leader().call(request, reply -> responder.respond(reply, () -> {}));
         }
     }
 
-    /** A query on its way through one queue, or both. */
-    private final class RemoteQuery {
-        private final AnnouncedPath path;
+    /** As {@link #submit}, for the JSON API. */
+    void submitApiQuery(Owner user, @Nullable ReplyAddress to, LeaderRequest request, Responder responder) {
+        AnnouncedPath path = remotePath(to);
+        if (path != null) {
+            new PacedQuery(to, path, path.connection(), request, responder).submit(() -> {});
+        } else if (!hasBurst() && unpaced.tryAcquire()) {
+            context.leader().call(request, reply -> {
+                unpaced.release();
+                responder.respond(reply, () -> {});
+            });
+        } else {
+            // No send window limits this response, so the next query need not wait for it.
+            Responder early = (reply, onAnswered) -> {
+                responder.respond(reply, () -> {});
+                onAnswered.run();
+            };
+            new PacedQuery(to, null, user, request, early).submitInBurst();
+        }
+    }
+
+    /** Whether queries of the JSON API wait because of their number. */
+    synchronized boolean hasBurst() {
+        return !burst.isEmpty();
+    }
+
+    /** Null unless the inbox is on another node or server. */
+    private @Nullable AnnouncedPath remotePath(@Nullable ReplyAddress to) {
+        return to != null && context.router().destination(to.subject(), to.recipient()) instanceof AnnouncedPath path
+                ? path
+                : null;
+    }
+
+    /** A query on its way through one queue, and possibly through that for object storage. */
+    private final class PacedQuery {
+        private final @Nullable AnnouncedPath path;
+
+        /** The connection of the path, or else the user. Flows take turns. */
+        private final Object flow;
+
         private final LeaderRequest request;
         private final Responder responder;
         private final long bytes;
@@ -82,24 +131,49 @@ final class QueryPacer implements OutputBacklog {
         /** Set while the query counts in {@link #offloadedBytes}. Guarded by the pacer. */
         private Timers.@Nullable Timer timeout;
 
-        RemoteQuery(ReplyAddress to, AnnouncedPath path, LeaderRequest request, Responder responder) {
+        PacedQuery(
+                @Nullable ReplyAddress to,
+                @Nullable AnnouncedPath path,
+                Object flow,
+                LeaderRequest request,
+                Responder responder) {
             this.path = path;
             this.request = request;
             this.responder = responder;
-            bytes = OVERHEAD_BYTES + 2L * (to.subject().length() + request.getSerializedSize());
+            this.flow = flow;
+            bytes = OVERHEAD_BYTES + 2L * ((to == null ? 0 : to.subject().length()) + request.getSerializedSize());
         }
 
         void submit(Runnable onStarted) {
             Waiting waiting = new Waiting(path, onAnswered -> {
                 onStarted.run();
-                LeaderRequest local = request.toBuilder().setLocalOnly(true).build();
-                context.leader().call(local, reply -> onLocalReply(reply, onAnswered));
+                askWithoutObjectStorage(onAnswered);
             });
             synchronized (QueryPacer.this) {
-                queue.add(context.account(), path.connection(), waiting);
+                queue.add(context.account(), flow, waiting);
             }
             Backpressure.onAdded(QueryPacer.this, OVERHEAD_BYTES);
             startReady();
+        }
+
+        void submitInBurst() {
+            long deadline = context.router().nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
+            Waiting waiting = new Waiting(null, onAnswered -> {
+                if (context.router().nanoTime() - deadline > 0) {
+                    responder.respond(UNAVAILABLE, onAnswered);
+                } else {
+                    askWithoutObjectStorage(onAnswered);
+                }
+            });
+            synchronized (QueryPacer.this) {
+                burst.add(context.account(), flow, waiting);
+            }
+            startReady();
+        }
+
+        private void askWithoutObjectStorage(Runnable onAnswered) {
+            LeaderRequest local = request.toBuilder().setLocalOnly(true).build();
+            context.leader().call(local, reply -> onLocalReply(reply, onAnswered));
         }
 
         private void onLocalReply(LeaderReply reply, Runnable onAnswered) {
@@ -120,8 +194,8 @@ final class QueryPacer implements OutputBacklog {
                     return false;
                 }
                 offloadedBytes += bytes;
-                offloaded.add(context.account(), path.connection(), waiting);
-                timeout = context.timers().schedule(OFFLOADED_MILLIS_MAX, () -> execute(() -> expire(waiting)));
+                offloaded.add(context.account(), flow, waiting);
+                timeout = context.timers().schedule(WAIT_MILLIS_MAX, () -> execute(() -> expire(waiting)));
                 return true;
             }
         }
@@ -156,7 +230,7 @@ final class QueryPacer implements OutputBacklog {
 
     private synchronized List<FairQueue<Waiting>.Turn> takeReady() {
         List<FairQueue<Waiting>.Turn> ready = new ArrayList<>();
-        for (FairQueue<Waiting> each : List.of(queue, offloaded)) {
+        for (FairQueue<Waiting> each : List.of(queue, burst, offloaded)) {
             for (var turn = each.poll(QueryPacer::isReady); turn != null; turn = each.poll(QueryPacer::isReady)) {
                 ready.add(turn);
             }
@@ -169,11 +243,11 @@ final class QueryPacer implements OutputBacklog {
     }
 
     private synchronized boolean isAnyWaiting() {
-        return !queue.isEmpty() || !offloaded.isEmpty();
+        return !queue.isEmpty() || !burst.isEmpty() || !offloaded.isEmpty();
     }
 
     private static boolean isReady(Waiting waiting) {
-        return waiting.path.hasRoomForResponses();
+        return waiting.path == null || waiting.path.hasRoomForResponses();
     }
 
     private void poll() {

@@ -11,6 +11,8 @@ import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
@@ -41,7 +43,13 @@ final class JetStreamFixture implements LeaderRpcClient {
     static final int MEMORY_BYTES = 8 << 20;
     static final PublishingClient ROOT = new StubSender("", Permissions.ALL, 1);
 
-    final Router router = new Router();
+    long routerNanos = 1;
+    final Router router = new Router(
+            bytes -> {},
+            new MemoryCharge(
+                    ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
+                    ClientMemoryQuota.Owner.of("", "", 0)),
+            () -> routerNanos);
     final JetStreamResources resources = new JetStreamResources(
             new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0),
             MemoryPlan.ofWholeHeap(),

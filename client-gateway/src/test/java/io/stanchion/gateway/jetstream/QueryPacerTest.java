@@ -101,6 +101,38 @@ class QueryPacerTest {
         assertThat(js.resources.takenBytes()).isZero();
     }
 
+    private void sendBurst() {
+        for (int i = 0; i < 600; i++) {
+            js.send(JetStreamFixture.ROOT, "$JS.API.STREAM.MSG.GET.S", JetStreamFixture.INBOX, "", "{'seq':1}");
+        }
+    }
+
+    @Test
+    void shouldSendEachBurstOfApiQueriesToTheLeaderInParts() {
+        for (int burst = 1; burst <= 2; burst++) {
+            sendBurst();
+            assertThat(js.awaitingLeader).hasSize(512);
+            assertThat(js.service.hasAnsweredAll()).isFalse();
+
+            answerCalls();
+            assertThat(js.calls).hasSize(600 * burst);
+            assertThat(js.answers).hasSize(600 * burst);
+        }
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldRefuseTheRestOfABurstWhenItsClientsHaveTimedOut() {
+        sendBurst();
+        js.routerNanos += 5_000_000_000L;
+
+        answerCalls();
+
+        assertThat(js.calls).hasSize(512);
+        assertThat(js.answers).hasSize(600);
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
     @Test
     void shouldAnswerOtherInboxesMeanwhile() {
         Leaf other = new Leaf("other");
