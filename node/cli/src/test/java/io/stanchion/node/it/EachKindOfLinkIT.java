@@ -31,12 +31,13 @@ class EachKindOfLinkIT {
                 near.close();
             }
 
-            TestNode serving = linked.awaitServingFollower();
+            linked.awaitServingFollower();
             StreamingConnection session = linked.open("alice");
             Received received = subscribe(session, "orders", options().durableName("d"));
             publish(session, "orders", "before");
             received.awaitTextsOnceOrMore("before");
 
+            TestNode serving = linked.awaitServingFollower(); // it may have won an election meanwhile
             assertThat(linked.cluster().stopLeader()).isNotSameAs(serving);
             publish(session, "orders", "after");
 
