@@ -50,14 +50,11 @@ final class ApplyTimeLimiter {
     /** The budget of one node gets one part in this many of the time. Up to five nodes propose checks. */
     private static final int OVERLAP_TIME_PART = 8;
 
-    /** Covers the first commands of a process that still loads classes. */
-    private static final long OVERLAP_BURST_NANOS = 250_000_000L;
+    /** Covers the first commands of a process that still loads classes. No check is charged more, so one pause of the leader delays none. */
+    private static final long OVERLAP_BURST_NANOS = 125_000_000L;
 
     /** This much of each check is not taken from the budget, so that ordinary streams do not use it up. */
     private static final long OVERLAP_FREE_NANOS = 5_000_000L;
-
-    /** Less than the burst, so one pause of the leader delays no check. */
-    private static final long OVERLAP_CHARGE_NANOS_MAX = 125_000_000L;
 
     private final TimeBudget overlapChecks;
     private long itemNanos;
@@ -123,7 +120,7 @@ final class ApplyTimeLimiter {
 
     private void release(Charge charge) {
         if (charge.overlapNanos > OVERLAP_FREE_NANOS) {
-            overlapChecks.spend(Math.min(OVERLAP_CHARGE_NANOS_MAX, charge.overlapNanos - OVERLAP_FREE_NANOS));
+            overlapChecks.spend(Math.min(OVERLAP_BURST_NANOS, charge.overlapNanos - OVERLAP_FREE_NANOS));
         }
         inFlightNanos -= charge.expectedNanos;
         itemNanos = Math.max(itemNanos / DECAY, charge.measuredNanos / charge.items);

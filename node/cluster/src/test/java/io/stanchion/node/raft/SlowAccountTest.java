@@ -107,7 +107,7 @@ class SlowAccountTest extends LogFixture {
     @Test
     void shouldGiveSlowChecksForOverlapAnEighthOfTheTime() {
         createStreams(100);
-        assertThat(answerCommands(105_000)).as("the burst").isEqualTo(3);
+        assertThat(answerCommands(92_500)).as("the burst").isEqualTo(2);
 
         for (int i = 0; i < 3; i++) {
             pass(399 * MILLI);
@@ -128,8 +128,8 @@ class SlowAccountTest extends LogFixture {
 
     @Test
     void shouldDelayACheckForAtMostASecond() {
-        createStreams(4);
-        assertThat(answerCommands(20_000_000)).isEqualTo(3);
+        createStreams(3);
+        assertThat(answerCommands(20_000_000)).isEqualTo(2);
 
         pass(SECOND);
 
