@@ -12,28 +12,31 @@ import java.util.Map;
  */
 final class PatternBitmapIndex {
     private final List<Position> positions = new ArrayList<>();
+    private final BitSet left = new BitSet();
     private int size;
 
     /** The patterns by their token at one position. */
     private static final class Position {
         private final BitSet withToken = new BitSet();
         private final BitSet withLiteral = new BitSet();
-        private final Map<String, BitSet> byLiteral = new HashMap<>();
+        private final Map<TokenView, BitSet> byLiteral = new HashMap<>();
 
         /** The patterns that match no longer subject. */
         private final BitSet ending = new BitSet();
 
         /** Caches {@link #withLiteralOtherThan}, because copying a bitmap takes longer than the rest of a comparison. */
-        private final Map<String, BitSet> othersByLiteral = new HashMap<>();
+        private final Map<TokenView, BitSet> othersByLiteral = new HashMap<>();
 
         void addLiteral(String token, int bit) {
             withLiteral.set(bit);
-            byLiteral.computeIfAbsent(token, first -> new BitSet()).set(bit);
+            byLiteral
+                    .computeIfAbsent(TokenView.of(token), first -> new BitSet())
+                    .set(bit);
             othersByLiteral.clear();
         }
 
         /** The caller must not change the result. */
-        BitSet withLiteralOtherThan(String token) {
+        BitSet withLiteralOtherThan(TokenView token) {
             BitSet others = othersByLiteral.get(token);
             if (others == null) {
                 BitSet same = byLiteral.get(token);
@@ -42,7 +45,7 @@ final class PatternBitmapIndex {
                 }
                 others = (BitSet) withLiteral.clone();
                 others.andNot(same);
-                othersByLiteral.put(token, others);
+                othersByLiteral.put(token.copy(), others);
             }
             return others;
         }
@@ -70,25 +73,25 @@ final class PatternBitmapIndex {
         return positions.size();
     }
 
-    /** The bits of the patterns that have a subject in common with this one. Reads at most {@link #tokensMax} of its tokens. */
-    BitSet overlapping(String pattern) {
-        BitSet left = new BitSet(size);
+    /**
+     * The bits of the patterns that have a subject in common with that of this view. Moves it over at most {@link #tokensMax} tokens. The next
+     * call overwrites the result.
+     */
+    BitSet overlapping(TokenView token) {
         left.set(0, size);
         int start = 0;
         for (int i = 0; i < positions.size() && !left.isEmpty(); i++) {
             Position position = positions.get(i);
-            if (start > pattern.length()) {
+            if (start > token.patternLength()) {
                 left.andNot(position.withToken);
                 break;
             }
-            int dot = pattern.indexOf('.', start);
-            String token = pattern.substring(start, dot < 0 ? pattern.length() : dot);
-            if (dot >= 0) {
+            if (!token.moveTo(start).isLast()) {
                 left.andNot(position.ending);
-            } else if (token.equals(">")) {
+            } else if (token.is('>')) {
                 break;
             }
-            if (!token.equals("*")) {
+            if (!token.is('*')) {
                 left.andNot(position.withLiteralOtherThan(token));
             }
             start += token.length() + 1;

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,19 +21,22 @@ public final class PatternOverlapIndex {
 
     private static final int LOOKUP_STEPS = 32;
 
-    /** Copying or hashing this many characters takes about as long as one lookup. */
+    /** Reading this many characters takes about as long as one lookup. */
     private static final int CHARS_PER_LOOKUP = 64;
 
     private static final Comparator<Pattern> BY_TEXT = Comparator.comparing(pattern -> pattern.text);
 
     private final PatternBitmapIndex bitmaps = new PatternBitmapIndex();
     private final Node root = new Node();
+    private final TokenView token = new TokenView();
     private long steps;
     private long lookupsLeft = Long.MAX_VALUE;
 
     /** The tokens with which some patterns begin. */
     private static final class Node {
-        private final Map<String, Node> children = new HashMap<>(2);
+        private final Map<TokenView, Node> byLiteral = new HashMap<>(2);
+        private @Nullable Node afterOneToken;
+        private @Nullable Node afterRest;
 
         /** The patterns with further tokens. */
         private final List<Pattern> longer = new ArrayList<>(1);
@@ -53,9 +57,19 @@ public final class PatternOverlapIndex {
             return longer;
         }
 
-        String textAfter(String token) {
-            Node child = children.get(token);
-            return child == null ? "" : child.text;
+        Node childFor(String token) {
+            if (token.equals("*")) {
+                afterOneToken = Objects.requireNonNullElseGet(afterOneToken, Node::new);
+                return afterOneToken;
+            } else if (token.equals(">")) {
+                afterRest = Objects.requireNonNullElseGet(afterRest, Node::new);
+                return afterRest;
+            }
+            return byLiteral.computeIfAbsent(TokenView.of(token), first -> new Node());
+        }
+
+        static String textOf(@Nullable Node node) {
+            return node == null ? "" : node.text;
         }
     }
 
@@ -66,20 +80,27 @@ public final class PatternOverlapIndex {
         /** In the bitmaps, for a pattern of this set. */
         private int bit;
 
-        /** Computed on demand, because most searches end before they reach a wildcard. */
+        /** Computed on demand, because most searches end before they reach a wildcard. Valid until the next search. */
         private @Nullable BitSet overlapping;
 
+        /** Also loads the text into the view, for a search. */
         Pattern(String given) {
-            ByteString utf8 = ByteString.copyFromUtf8(given);
-            text = utf8.toStringUtf8(); // half of a surrogate pair does not survive the log
-            bytes = utf8.size();
+            if (token.load(given).isPatternAscii()) {
+                text = given;
+                bytes = given.length();
+            } else {
+                ByteString utf8 = ByteString.copyFromUtf8(given);
+                text = utf8.toStringUtf8(); // half of a surrogate pair does not survive the log
+                bytes = utf8.size();
+                token.load(text);
+            }
         }
 
         BitSet overlapping() {
             BitSet known = overlapping;
             if (known == null) {
                 lookupsLeft -= 1 + Math.min(bitmaps.tokensMax(), text.length() / 2);
-                known = bitmaps.overlapping(text);
+                known = bitmaps.overlapping(token);
                 overlapping = known;
             }
             return known;
@@ -97,9 +118,9 @@ public final class PatternOverlapIndex {
         List<Node> path = new ArrayList<>();
         Node node = root;
         String[] tokens = pattern.text.split("\\.", -1);
-        for (String token : tokens) {
+        for (String each : tokens) {
             path.add(node);
-            node = node.children.computeIfAbsent(token, first -> new Node());
+            node = node.childFor(each);
         }
         if (node.text.isEmpty()) {
             node.text = pattern.text;
@@ -142,19 +163,21 @@ public final class PatternOverlapIndex {
         if (node == null || node.longer.isEmpty() || isExhausted()) {
             return "";
         }
-        int dot = other.text.indexOf('.', start);
-        String token = other.text.substring(start, dot < 0 ? other.text.length() : dot);
-        steps += token.length();
-        lookupsLeft -= 1 + token.length() / CHARS_PER_LOOKUP;
-        if (token.equals("*") || token.equals(">")) {
+        int length = token.moveTo(start).length();
+        steps += length;
+        lookupsLeft -= 1 + length / CHARS_PER_LOOKUP;
+        if (token.is('*') || token.is('>')) {
             return compareAll(node, other);
         }
-        String found = node.textAfter(">");
+        // The recursion moves the view, so the literal must go first.
+        boolean isLast = token.isLast();
+        String found = Node.textOf(node.afterRest);
         for (int i = 0; i < 2 && found.isEmpty(); i++) {
-            String own = i == 0 ? token : "*";
-            found = dot < 0
-                    ? node.textAfter(own)
-                    : search(node.children.get(own), prefixLength + own.length() + 1, other, dot + 1);
+            Node child = i == 0 ? node.byLiteral.get(token) : node.afterOneToken;
+            int ownLength = i == 0 ? length : 1;
+            found = isLast
+                    ? Node.textOf(child)
+                    : search(child, prefixLength + ownLength + 1, other, start + length + 1);
         }
         return found;
     }

@@ -4,8 +4,11 @@ import static io.stanchion.proto.Wildcards.isOneToken;
 import static io.stanchion.proto.Wildcards.isRest;
 
 import com.google.protobuf.ByteString;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -61,12 +64,12 @@ public final class SubjectFilter {
         }
 
         /** One bit for each token that is {@code *}. */
-        private BitSet shape() {
+        private long[] shape() {
             BitSet shape = new BitSet();
             for (int at = 0, token = 0; at < text.size(); at = tokenEnd(text, at) + 1, token++) {
                 shape.set(token, isOneToken(text, at));
             }
-            return shape;
+            return shape.toLongArray();
         }
     }
 
@@ -158,9 +161,10 @@ public final class SubjectFilter {
         if (patterns.size() <= COMPARED_MAX) {
             return patterns.size();
         }
-        long shapes = patterns.stream().map(Pattern::shape).distinct().count();
+        Set<long[]> shapes = new TreeSet<>(Arrays::compare); // a client could choose shapes with equal hashes
+        patterns.forEach(pattern -> shapes.add(pattern.shape()));
         int depth = Integer.SIZE - Integer.numberOfLeadingZeros(patterns.size());
-        return (int) Math.min(patterns.size(), shapes * (COMPARED_MAX + depth));
+        return Math.min(patterns.size(), shapes.size() * (COMPARED_MAX + depth));
     }
 
     public boolean matches(ByteString subject) {

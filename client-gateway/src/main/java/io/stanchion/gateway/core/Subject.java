@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core;
 
+import io.stanchion.proto.TokenHash;
 import io.stanchion.proto.Wildcards;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

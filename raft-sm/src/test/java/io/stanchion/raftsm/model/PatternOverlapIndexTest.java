@@ -76,13 +76,28 @@ class PatternOverlapIndexTest {
 
     /** Replicas of different versions must refuse the same configuration. */
     @ParameterizedTest
-    @CsvSource({"19488, false", "19489, true"})
-    void shouldCountTheStepsOfComparingEachPair(int searches, boolean isExhausted) {
+    @CsvSource(textBlock = """
+            *.unknown, 19488, false
+            *.unknown, 19489, true
+            *.unknöwn, 18369, false
+            *.unknöwn, 18370, true
+            """)
+    void shouldCountTheStepsOfComparingEachPair(String other, int searches, boolean isExhausted) {
         PatternOverlapIndex set =
                 PatternOverlapIndex.of(many(i -> "a." + (10_000 + i)).subList(0, 100));
 
-        // Each search takes 9 + 32 + 1 + 100 * (7 + 9) = 1 642 steps.
-        assertThat(set.overlapsAny(Collections.nCopies(searches, "*.unknown"))).isFalse();
+        // Each search takes 9 + 32 + 1 + 100 * (7 + 9) = 1 642 steps, and 100 more for one more byte.
+        assertThat(set.overlapsAny(Collections.nCopies(searches, other))).isFalse();
+
+        assertThat(set.isExhausted()).isEqualTo(isExhausted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"118959, false", "118960, true"})
+    void shouldCountTheStepsAlongLiteralsAndWildcards(int searches, boolean isExhausted) {
+        PatternOverlapIndex set = PatternOverlapIndex.of(List.of("abc.de.f", "*.de.g"));
+
+        assertThat(set.overlapsAny(Collections.nCopies(searches, "abc.de.x"))).isFalse();
 
         assertThat(set.isExhausted()).isEqualTo(isExhausted);
     }

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.TokenHash;
+import io.stanchion.proto.TokenHash;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;

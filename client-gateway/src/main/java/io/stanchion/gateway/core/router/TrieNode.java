@@ -1,6 +1,6 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.TokenHash;
+import io.stanchion.proto.TokenHash;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -26,6 +26,7 @@ import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.TokenHash;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.thread.Threads;
 import java.security.Security;
@@ -170,7 +171,7 @@ class ArchitectureTest {
                             "io.stanchion.gateway.net..",
                             "io.stanchion.proto..")
                     .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(
-                            Login.class, AuthorizedRecipient.class, Wildcards.class))));
+                            Login.class, AuthorizedRecipient.class, Wildcards.class, TokenHash.class))));
 
     /** Permissions, limits and filters must agree on what a pattern means. */
     @ArchTest

@@ -1,4 +1,4 @@
-package io.stanchion.gateway.core;
+package io.stanchion.proto;
 
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -16,9 +16,21 @@ public final class TokenHash {
     public static int of(byte[] source, int from, int to) {
         int h = SEED;
         for (int i = from; i < to; i++) {
-            h = (h ^ source[i]) * 0x01000193;
-            h ^= h >>> 15;
+            h = mix(h, source[i]);
         }
         return h ^ (h >>> 13);
+    }
+
+    static int of(char[] source, int from, int to) {
+        int h = SEED;
+        for (int i = from; i < to; i++) {
+            h = mix(h, source[i]);
+        }
+        return h ^ (h >>> 13);
+    }
+
+    private static int mix(int hash, int next) {
+        int product = (hash ^ next) * 0x01000193;
+        return product ^ (product >>> 15);
     }
 }
