@@ -25,6 +25,9 @@ final class DeadLetterStream {
     /** The stored letters, in order. */
     final List<ExhaustedMessage> letters = new ArrayList<>();
 
+    /** Why the last letter was refused; empty if it was not. */
+    String lastError = "";
+
     private final StreamLog log;
 
     DeadLetterStream(StreamLog log) {
@@ -46,7 +49,11 @@ final class DeadLetterStream {
 
     /** Applies the letters that are due. The result gives the reply to the leader. */
     Runnable propose(JetStreamLeader leader) {
-        List<ExhaustedMessage> messages = leader.dispatchers().dirtyConsumers().exhausted(8);
+        return propose(leader, 8);
+    }
+
+    Runnable propose(JetStreamLeader leader, int lettersMax) {
+        List<ExhaustedMessage> messages = leader.dispatchers().dirtyConsumers().exhausted(lettersMax);
         DeadLettersProto.Builder command = DeadLettersProto.newBuilder().setTerm(log.term);
         for (ExhaustedMessage message : messages) {
             ByteString subject = ByteString.copyFromUtf8(message.stream().target());
@@ -65,11 +72,9 @@ final class DeadLetterStream {
             leader.takeEffects();
             for (int i = 0; i < messages.size(); i++) {
                 DeadLetterReply answer = reply.getLetters(i);
+                lastError = answer.hasError() ? JetStreamError.describe(answer.getError()) : "";
                 if (answer.hasError() || answer.getLoop()) {
-                    leader.dispatchers()
-                            .onDeadLetterRefused(
-                                    messages.get(i),
-                                    answer.getLoop() ? "" : JetStreamError.describe(answer.getError()));
+                    leader.dispatchers().onDeadLetterRefused(messages.get(i), lastError);
                 } else {
                     leader.dispatchers().onDeadLetterSettled(messages.get(i));
                 }

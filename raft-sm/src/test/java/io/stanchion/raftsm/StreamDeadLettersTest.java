@@ -14,6 +14,7 @@ import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The dead letters of a JetStream consumer, with a manual clock. */
@@ -124,15 +125,21 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     /** Its subject and that of its dead letter are long. */
     private void terminateCostlyMessage(Retention ofTarget) {
+        terminateCostlyMessages(ofTarget, 1, FeatureLevel.known());
+    }
+
+    private void terminateCostlyMessages(Retention ofTarget, int count, int level) {
         String tail = ".xxxxxxx".repeat(130);
-        leader.apply(StreamLog.upgrade());
+        leader.apply(StreamLog.upgradeTo(level));
         createStream(Retention.INTEREST);
         dead.put(leader, DeadLetterStream.config().setRetention(ofTarget));
         put(failing().setDeadLetterSubject("dead" + tail));
-        publish("s" + tail);
-        pull("i", batch(1));
-        assertThat(after(0)).hasSize(1);
-        ack(ConsumerAck.Kind.TERM, 1, 0);
+        for (int sequence = 1; sequence <= count; sequence++) {
+            publish("s" + tail);
+            pull("i", batch(1));
+            assertThat(after(0)).hasSize(1);
+            ack(ConsumerAck.Kind.TERM, sequence, 0);
+        }
     }
 
     private void putConsumer(String stream, ConsumerConfig.Builder config) {
@@ -155,6 +162,20 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
         assertThat(problem()).contains("too many filters");
         assertThat(log.content().messages()).isOne();
+    }
+
+    @ParameterizedTest(name = "level {0}")
+    @CsvSource({"13, too many filters to compare", "14, to search at once"})
+    void shouldStopCountingTheFiltersOfATargetAfterManyRefusals(int level, String lastError) {
+        terminateCostlyMessages(Retention.INTEREST, 64, level);
+        addCostlyFilters("DEAD");
+        leader.runUntilIdle();
+        commit();
+
+        dead.propose(leader, 64).run();
+
+        assertThat(dead.lastError).contains(lastError);
+        assertThat(log.content().messages()).isEqualTo(64);
     }
 
     @Test

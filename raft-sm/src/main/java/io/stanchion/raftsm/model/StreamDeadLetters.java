@@ -138,7 +138,7 @@ public final class StreamDeadLetters {
                         .build();
     }
 
-    private static @Nullable ApiError checkTarget(Stream target, ByteString run) {
+    private @Nullable ApiError checkTarget(Stream target, ByteString run) {
         StreamConfig config = target.config();
         StreamRecordCursor record = new StreamRecordCursor(run);
         record.next();
@@ -149,6 +149,10 @@ public final class StreamDeadLetters {
             return errorOf(target, "is smaller than the message; raise its max_bytes");
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
                 && target.hasTooManyFiltersFor(record.subject())) {
+            if (state.featureLevel() >= FeatureLevel.REFUSAL_COSTS) {
+                int filters = target.consumers().candidatesFor(record.subject()).filters();
+                target.askingWork().spend(filters); // they were counted, but not matched
+            }
             return errorOf(target, TOO_MANY_FILTERS);
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
                 && !target.neededOf(record.subject(), target.askingWork())

@@ -71,6 +71,9 @@ public final class FeatureLevel {
     /** Matching a subject is charged for its tokens, and retention spends limited time on the filters for one subject. */
     public static final int TOKEN_COSTS = 13;
 
+    /** A dead letter that is refused because its target has too many filters is charged for counting them. */
+    public static final int REFUSAL_COSTS = 14;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -88,7 +91,8 @@ public final class FeatureLevel {
                 "0.1.0 with tiered storage",
                 "0.1.0 with resends of deleted messages",
                 "0.1.0 with bounded overlap checks",
-                "0.1.0 with bounded matching");
+                "0.1.0 with bounded matching",
+                "0.1.0 with bounded refusals of dead letters");
     }
 
     /** The level that a command needs, if it is not the first one. */
