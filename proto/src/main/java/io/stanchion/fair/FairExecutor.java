@@ -75,6 +75,11 @@ public final class FairExecutor implements AutoCloseable {
         return tasks.size(account);
     }
 
+    /** The number of tasks of a user that have not started. */
+    public synchronized int waiting(String account, Object user) {
+        return tasks.size(account, user);
+    }
+
     /** Starts the tasks that are ready and have a slot. */
     public void startReady() {
         for (var turn = poll(); turn != null; turn = poll()) {

@@ -107,6 +107,13 @@ public final class FairQueue<T> {
         return found == null ? 0 : found.waiting;
     }
 
+    /** The number of queued items of a user. */
+    public int size(String account, Object user) {
+        Account owner = accounts.flows.get(account);
+        User found = owner == null ? null : owner.users.flows.get(user);
+        return found == null ? 0 : found.waiting;
+    }
+
     /** Starts the next turn; null if no queued item has a slot. */
     public @Nullable Turn poll() {
         return poll(item -> true);

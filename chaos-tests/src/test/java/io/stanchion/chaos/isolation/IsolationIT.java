@@ -65,6 +65,7 @@ class IsolationIT {
                 LIMITS/FEW/QUEUE_GROUPS/MANY_UNMATCHED/ROLLUP/MANY_AT_EACH_NODE
                 WORK_QUEUE/LARGE_MESSAGES/SUBSCRIPTIONS/MANY_UNMATCHED/CREATE_STREAM/MANY_AT_EACH_NODE
                 CROWDED/FEW/NONE/WILDCARD/CREATE_STREAM/ONE_AT_LEADER
+                CROWDED/FEW/NONE/WILDCARD/CREATE_STREAM/MANY_AT_EACH_NODE
                 """;
         return System.getProperty("attack", known).replace(',', '\n').lines().map(Attack::parse);
     }

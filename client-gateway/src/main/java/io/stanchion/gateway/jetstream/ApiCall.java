@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -110,6 +111,7 @@ final class ApiCall {
             streamIdentity = NatsHeaderCursor.find(request, OriginApi.IDENTITY);
             AckBatch.sendAll();
             service.publishers().afterSilentPublishes(request, () -> execute(handler, this));
+            Backpressure.onAdded(service.resources().backlogOf(user()), OVERHEAD_BYTES);
         }
     }
 

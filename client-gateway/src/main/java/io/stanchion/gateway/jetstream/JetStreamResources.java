@@ -46,6 +46,10 @@ public final class JetStreamResources implements AutoCloseable {
         worker.execute(account, user, task);
     }
 
+    ApiBacklog backlogOf(ClientMemoryQuota.Owner user) {
+        return new ApiBacklog(worker, user);
+    }
+
     PublishBatchLimits batchLimits() {
         return batchLimits;
     }

@@ -235,7 +235,8 @@ final class QueryPacer implements OutputBacklog {
                 ready.add(turn);
             }
         }
-        if (isAnyWaiting() && !isPollScheduled) {
+        // Nothing signals that a path has room again. A burst needs no poll: each answer starts a query.
+        if ((!queue.isEmpty() || !offloaded.isEmpty()) && !isPollScheduled) {
             isPollScheduled = true;
             context.timers().schedule(POLL_MILLIS, () -> execute(this::poll));
         }

@@ -208,7 +208,7 @@ public final class Backpressure {
         if (policy == Policy.CLIENT) {
             return isHeavy ? backlog.isCongested() : backlog.isFull();
         }
-        return isHeavy && backlog.isCongested() && !backlog.isOverdue();
+        return isHeavy && backlog.isCongested() && !backlog.pausesOnlyClients();
     }
 
     private boolean isBlocked(TimeSliceScheduler share) {

@@ -8,8 +8,8 @@ public interface OutputBacklog {
     /** Whether light publishers must wait too, because they are many. Implies {@link #isCongested}. */
     boolean isFull();
 
-    /** Whether its receiver has been behind for so long that only heavy clients still wait for it. It is not {@link #isFull full} then. */
-    default boolean isOverdue() {
+    /** Whether other servers do not wait for it, for example because its receiver has been behind for long. It is not {@link #isFull full} then. */
+    default boolean pausesOnlyClients() {
         return false;
     }
 

@@ -52,7 +52,10 @@ public final class SendWindows {
         this(bytesMax, windowBytes, isSilent, Long.MAX_VALUE, () -> 0);
     }
 
-    /** @param overdueNanos how long a leaf node may be behind until a window is {@link OutputBacklog#isOverdue overdue}; otherwise {@code Long.MAX_VALUE} */
+    /**
+     * @param overdueNanos how long a leaf node may be behind until a window {@link OutputBacklog#pausesOnlyClients pauses only clients}; otherwise
+     *     {@code Long.MAX_VALUE}
+     */
     public SendWindows(
             long bytesMax, long windowBytes, BooleanSupplier isSilent, long overdueNanos, LongSupplier nanoTime) {
         this.overdueNanos = overdueNanos;
@@ -202,7 +205,11 @@ public final class SendWindows {
         }
 
         @Override
-        public boolean isOverdue() {
+        public boolean pausesOnlyClients() {
+            return isOverdue();
+        }
+
+        private boolean isOverdue() {
             return isBehind(bytes.get()) && nanoTime.getAsLong() - behindSinceNanos > overdueNanos;
         }
     }

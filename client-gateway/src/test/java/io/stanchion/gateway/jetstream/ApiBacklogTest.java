@@ -1,0 +1,61 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.core.flow.Backpressure.Policy.CLIENT;
+import static io.stanchion.gateway.jetstream.JetStreamFixture.INBOX;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.flow.Backpressure;
+import io.stanchion.gateway.core.flow.ResumableTaskQueue;
+import io.stanchion.gateway.core.flow.TimeSliceScheduler;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ApiBacklogTest {
+    /** A client may add 64 requests to a congested backlog, and is paused after the next one. */
+    private static final int READ_OF_A_FLOOD = ApiBacklog.CONGESTED_TASKS + 64;
+
+    private final JetStreamFixture js = new JetStreamFixture();
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final TimeSliceScheduler share = new TimeSliceScheduler(loop.eventLoop(), () -> 0);
+
+    /** Uses a new connection. */
+    private void send(String user, Backpressure.Policy policy, int count) {
+        PublishingClient sender = JetStreamFixture.user(user, ">", ">");
+        ResumableTaskQueue input = new ResumableTaskQueue(share, policy);
+        for (int i = 0; i < count; i++) {
+            input.execute(() -> js.send(sender, "$JS.API.STREAM.DELETE.S", INBOX, "", ""));
+        }
+    }
+
+    /** An account has one thread at a time. */
+    private void whileTheThreadIsBusy(Runnable action) {
+        js.resources.execute("A", this, action);
+    }
+
+    @Test
+    void shouldPauseAFloodUntilItIsParsedAlthoughTheLogDoesNotAnswer() {
+        whileTheThreadIsBusy(() -> send("eve", CLIENT, 1_000));
+        assertThat(js.service.requests()).isEqualTo(READ_OF_A_FLOOD);
+
+        loop.advanceTimeBy(1, TimeUnit.SECONDS);
+        loop.runPendingTasks();
+
+        assertThat(js.service.requests()).isEqualTo(1_000);
+        assertThat(js.answers).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eve, CLIENT, 50", "ann, CLIENT, 200", "eve, SERVER, 500", "eve, SHARED_LINK, 500"})
+    void shouldPauseNoLightClientNoOtherUserAndNoLink(String user, Backpressure.Policy policy, int count) {
+        whileTheThreadIsBusy(() -> {
+            send("eve", CLIENT, 1_000);
+            send(user, policy, count);
+        });
+
+        assertThat(js.service.requests()).isEqualTo(READ_OF_A_FLOOD + count);
+    }
+}
