@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -20,11 +21,16 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
  * a service for all integration tests of the module.
  */
 public final class TermChanges extends AbstractAppender implements BeforeEachCallback, AfterEachCallback {
-    private static final String LOGGER = "io.stanchion.node.delivery.LeaderTerm";
+    /** The changes, and two of their causes: a leader that is slow, and one that no longer hears from a majority. */
+    private static final Map<String, Level> LOGGERS = Map.of(
+            "io.stanchion.node.delivery.LeaderTerm", Level.INFO,
+            "io.stanchion.node.cluster.SlowLeaderMonitor", Level.WARN,
+            "org.apache.ratis.server.RaftServer$Division", Level.WARN);
+
     private static final Namespace NAMESPACE = Namespace.create(TermChanges.class);
 
-    /** Of all tests, because tests may run side by side. */
-    private final List<String> changes = new CopyOnWriteArrayList<>();
+    /** Of all tests in this JVM. JUnit may create an instance for each test class, but Log4j keeps only the first appender of a name. */
+    private static final List<String> CHANGES = new CopyOnWriteArrayList<>();
 
     public TermChanges() {
         super("term-changes", null, null, true, Property.EMPTY_ARRAY);
@@ -32,15 +38,15 @@ public final class TermChanges extends AbstractAppender implements BeforeEachCal
 
     @Override
     public synchronized void beforeEach(ExtensionContext context) {
-        context.getStore(NAMESPACE).put(this, changes.size());
+        context.getStore(NAMESPACE).put(this, CHANGES.size());
         start();
-        Configurator.setLevel(LOGGER, Level.INFO);
-        ((Logger) LogManager.getLogger(LOGGER)).addAppender(this);
+        Configurator.setLevel(LOGGERS);
+        LOGGERS.keySet().forEach(name -> ((Logger) LogManager.getLogger(name)).addAppender(this));
     }
 
     @Override
     public void append(LogEvent event) {
-        changes.add(Instant.ofEpochMilli(event.getTimeMillis()) + " "
+        CHANGES.add(Instant.ofEpochMilli(event.getTimeMillis()) + " "
                 + event.getMessage().getFormattedMessage());
     }
 
@@ -49,7 +55,7 @@ public final class TermChanges extends AbstractAppender implements BeforeEachCal
         context.getExecutionException().ifPresent(failure -> {
             int before = context.getStore(NAMESPACE).getOrDefault(this, Integer.class, 0);
             Throwable note = new Throwable("term changes in this JVM during the test: "
-                    + changes.stream().skip(before).toList());
+                    + CHANGES.stream().skip(before).toList());
             note.setStackTrace(new StackTraceElement[0]);
             failure.addSuppressed(note);
         });
