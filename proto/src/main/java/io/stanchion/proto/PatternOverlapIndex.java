@@ -21,7 +21,7 @@ public final class PatternOverlapIndex {
 
     private static final int LOOKUP_STEPS = 32;
 
-    /** Reading this many characters takes about as long as one lookup. */
+    /** This many characters count as one lookup. Reading them takes about as long as two. */
     private static final int CHARS_PER_LOOKUP = 64;
 
     private static final Comparator<Pattern> BY_TEXT = Comparator.comparing(pattern -> pattern.text);

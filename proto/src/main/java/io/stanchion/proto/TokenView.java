@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The hash differs between replicas, so apply must not iterate over such a map.
  */
 final class TokenView {
-    /** Without C2, reading an array is several times faster than reading a string. */
+    /** Without C2, reading an array is faster than reading a string. */
     private char[] pattern = {};
 
     private int patternLength;

@@ -12,7 +12,7 @@ public enum OverlapLimit {
     /** For commands of which a node proposes up to 16 at a time for one account. */
     QUICK(10_000),
 
-    /** For commands that it proposes one at a time. 20 to 45 ms on a slow core, and enough for 50 000 subjects that differ in their second token. */
+    /** For commands that it proposes one at a time. 20 to 60 ms on a slow core, and enough for 50 000 subjects that differ in their second token. */
     FULL(160_000);
 
     private final int lookups;
