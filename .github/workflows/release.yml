@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 40
     strategy:
       matrix:
-        suite: [gate, packaging]
+        suite: [gate, failover, packaging, streaming]
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/verify

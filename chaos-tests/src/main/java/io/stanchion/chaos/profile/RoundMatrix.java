@@ -25,19 +25,8 @@ final class RoundMatrix {
     /** One round in four has the large profile. On two cores, its C2 compiler competes with the nodes. */
     private static final List<ClusterVariant> VARIANTS = List.of(PLAIN, TLS, PLAIN, LARGE_TLS, TLS, PLAIN, TLS, LARGE);
 
-    /**
-     * The rounds of every build. A fault that has failed in the soak is added here. The last fault loses no requests, so the run does not end
-     * with a wait for client timeouts.
-     */
-    static final List<RoundPlan> GATE = List.of(round(
-            1990578931,
-            TLS,
-            // Messages for the subscribers of a frozen node became dead letters.
-            "pause-leader",
-            "kill-leader",
-            "partition-leader",
-            // A subscriber with a window of one got prefetched messages twice, without the flag.
-            "cpu-starvation-follower"));
+    /** The rounds of every build. The suite {@code failover} has further fixed rounds. */
+    static final List<RoundPlan> GATE = List.of(round(1990578931, PLAIN, "kill-leader"));
 
     private RoundMatrix() {}
 

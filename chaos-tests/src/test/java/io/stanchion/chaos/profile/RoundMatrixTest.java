@@ -63,7 +63,7 @@ class RoundMatrixTest {
 
     @Test
     void shouldNeedNoRootForTheRestOfARoundWithoutItsPartition() {
-        RoundPlan shared = RoundMatrix.GATE.get(RoundMatrix.GATE.size() - 1);
+        RoundPlan shared = RoundMatrix.round(1, ClusterVariant.PLAIN, "kill-leader", "partition-leader");
         RoundPlan rest =
                 shared.only(nemesis -> !nemesis.name().startsWith("partition-")).orElseThrow();
 

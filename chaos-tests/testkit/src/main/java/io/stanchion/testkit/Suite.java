@@ -31,7 +31,7 @@ public enum Suite {
     REFERENCE,
     /** Upper bounds on memory and time. */
     RESOURCES,
-    /** NATS Streaming on whole nodes: sessions, heartbeats, queue groups, redelivery, bad requests and an external NATS cluster. */
+    /** NATS Streaming on whole nodes: publishing, subscribing, sessions, queue groups, redelivery, bad requests, an external NATS cluster. */
     STREAMING,
     /** From a baseline commit to this one, node by node. */
     UPGRADE,

@@ -10,6 +10,8 @@ import io.stanchion.proto.stan.PubAck;
 import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.stream.LongStream;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Section 4: what is stored, what is refused, and what the publisher is told. */
+@InSuite(Suite.STREAMING)
 class PublishConformanceIT extends ConformanceTestBase {
     private static final int MANY = 1000;
     private static final int PAYLOAD_MAX = 1 << 20;

@@ -10,6 +10,8 @@ import io.stanchion.proto.stan.PubMsg;
 import io.stanchion.proto.stan.StartPosition;
 import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.proto.stan.SubscriptionResponse;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sections 5.1 to 5.3 and 5.7: new subscriptions, where they begin, and how they end. */
+@InSuite(Suite.STREAMING)
 class SubscribeConformanceIT extends ConformanceTestBase {
     private static final int KEPT = 5;
     private static final long MINUTE_NANOS = 60_000_000_000L;
