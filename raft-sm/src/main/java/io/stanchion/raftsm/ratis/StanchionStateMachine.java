@@ -26,6 +26,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -90,6 +92,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     private volatile boolean isStopping;
     private volatile @Nullable RemoteStorage tieredStorage;
 
+    private final Lock closeLock = new ReentrantLock();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** Set between the leader-ready notification of Ratis and the next notification, which contains the term. Owned by the apply thread. */
@@ -166,8 +169,10 @@ public final class StanchionStateMachine extends BaseStateMachine {
         }
     }
 
+    /** After a fault, the apply thread and the thread that closes the server may both call this. */
     @Override
     public void close() throws IOException {
+        closeLock.lock();
         try (purged) {
             installer.close();
             Replica old = replica;
@@ -177,6 +182,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
             }
             getLifeCycle().checkStateAndClose();
         } finally {
+            closeLock.unlock();
             closed.complete(null);
         }
     }

@@ -7,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -24,6 +28,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.Timestamp;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +162,30 @@ class RatisBugsIT extends RatisTestBase {
                     .withThrowableThat()
                     .withCauseInstanceOf(TimeoutIOException.class);
         });
+    }
+
+    @Test
+    void neverClosesIfApplyFailsMeanwhile() throws Exception {
+        apply = new CompletableFuture<>();
+        append(request("a", 1, configuration(1, 0, "abc"), command(1, 1)));
+        append(request("a", 1).setPreviousLog(position(1, 1)).setLeaderCommit(1));
+        await().until(() -> division.getRaftLog().getLastCommittedIndex() == 1);
+        AtomicReference<Long> stopIndex = stopIndex();
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(division::close);
+        await().until(() -> stopIndex.get() != null);
+
+        apply.completeExceptionally(new IllegalStateException("a corrupt table"));
+
+        assertThatThrownBy(() -> closed.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        stopIndex.set(RaftLog.INVALID_LOG_INDEX); // ends the spinning thread
+        get(closed);
+    }
+
+    @SuppressWarnings("unchecked") // the declared type of the field
+    private AtomicReference<Long> stopIndex() {
+        Supplier<?> updater =
+                FieldSupport.extraction().fieldValue("state.stateMachineUpdater", Supplier.class, division);
+        return FieldSupport.extraction().fieldValue("stopIndex", AtomicReference.class, updater.get());
     }
 
     /** The appender of Ratis, for a follower that has reported this snapshot and needs the entries after it. */

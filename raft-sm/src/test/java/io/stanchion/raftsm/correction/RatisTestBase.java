@@ -32,6 +32,7 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -71,8 +72,9 @@ abstract class RatisTestBase {
     /** Runs when Ratis has accepted a command, and has not added it to the log yet. */
     Runnable beforeAppend = () -> {};
 
-    // The log worker, a snapshot and the download of a snapshot wait for these.
+    // The log worker, a command, a snapshot and the download of a snapshot wait for these.
     volatile CompletableFuture<Void> flush = CompletableFuture.completedFuture(null);
+    volatile CompletableFuture<Void> apply = CompletableFuture.completedFuture(null);
     volatile CompletableFuture<Void> snapshot = CompletableFuture.completedFuture(null);
     volatile CompletableFuture<TermIndex> download = CompletableFuture.completedFuture(null);
 
@@ -86,6 +88,12 @@ abstract class RatisTestBase {
         @Override
         public CompletableFuture<Void> flush(long index) {
             return CompletableFuture.completedFuture(flush.join());
+        }
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            apply.join();
+            return super.applyTransaction(transaction);
         }
 
         @Override
@@ -153,6 +161,7 @@ abstract class RatisTestBase {
     @AfterEach
     void stopServer() throws IOException {
         flush.complete(null);
+        apply.complete(null);
         snapshot.complete(null);
         server.close();
     }

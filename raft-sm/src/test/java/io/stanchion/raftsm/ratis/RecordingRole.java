@@ -15,8 +15,8 @@ final class RecordingRole implements RoleListener {
     final ConcurrentLinkedQueue<Effect> effects = new ConcurrentLinkedQueue<>();
     final List<String> faults = new CopyOnWriteArrayList<>();
 
-    /** Thrown on the next effects, as if apply had failed. */
-    volatile RuntimeException failure;
+    /** Runs on the apply thread. If it throws, apply fails. */
+    volatile Runnable beforeEffects = () -> {};
 
     @Override
     public void onLeaderReady(long term) {
@@ -25,9 +25,7 @@ final class RecordingRole implements RoleListener {
 
     @Override
     public void onEffects(long term, List<Effect> added) {
-        if (failure != null) {
-            throw failure;
-        }
+        beforeEffects.run();
         effects.addAll(added);
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.util.LifeCycle;
@@ -147,7 +149,9 @@ class StateMachineIT {
             node.submit(batches.openSession("alice", CONN_ID));
             node.submit(batches.takeOver());
             Digest digest = node.machine().digest();
-            node.role.failure = new IllegalStateException("a broken invariant");
+            node.role.beforeEffects = () -> {
+                throw new IllegalStateException("a broken invariant");
+            };
             Thread sender = new Thread(() -> sendIgnoringTheAnswer(
                     node, batches.openSession("bob", text("b")).toByteArray()));
             sender.start();
@@ -157,7 +161,7 @@ class StateMachineIT {
             await().until(() -> node.division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
             sender.join();
 
-            node.role.failure = null;
+            node.role.beforeEffects = () -> {};
             group.stop(node);
             group.start(node);
             group.awaitLeader();
@@ -165,6 +169,43 @@ class StateMachineIT {
                     .as("the entry is applied after all")
                     .isNotEqualTo(digest);
         }
+    }
+
+    @Test
+    void shouldCloseIfApplyFailsWhileTheServerWaitsForIt() throws Exception {
+        try (TestGroup group = new TestGroup(directory, 1, LogBudget.defaults())) {
+            TestNode node = group.awaitLeader();
+            node.submit(batches.takeOver());
+            CompletableFuture<Void> applying = new CompletableFuture<>();
+            node.role.beforeEffects = () -> {
+                applying.complete(null);
+                await().dontCatchUncaughtExceptions().until(() -> isWaitingForApply(node));
+                throw new IllegalStateException("a corrupt table");
+            };
+            Thread sender = new Thread(() -> sendIgnoringTheAnswer(
+                    node, batches.openSession("alice", CONN_ID).toByteArray()));
+            sender.start();
+            assertThat(applying).succeedsWithin(TIMEOUT);
+
+            group.stop(node);
+
+            assertThat(node.machine().closed()).isDone();
+            assertThat(node.role.faults).singleElement().asString().contains("a corrupt table");
+            sender.join();
+            node.role.beforeEffects = () -> {};
+            group.start(node);
+            group.awaitLeader();
+            assertThat(node.machine().sessions().heartbeatsMissed(CONN_ID, Login.ANONYMOUS))
+                    .as("the entry is applied after all")
+                    .isZero();
+        }
+    }
+
+    private static boolean isWaitingForApply(TestNode node) throws IOException {
+        return node.division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSING
+                && Thread.getAllStackTraces().values().stream()
+                        .flatMap(Stream::of)
+                        .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
     }
 
     private static void sendIgnoringTheAnswer(TestNode node, byte[] bytes) {

@@ -8,6 +8,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.correction.RaftServerCloser;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.StoreSettings;
 import io.stanchion.raftsm.transport.NettyRpcType;
@@ -128,7 +129,7 @@ final class TestNode {
     }
 
     void stop() throws IOException {
-        server.close();
+        RaftServerCloser.close(server);
     }
 
     String id() {

@@ -10,6 +10,7 @@ import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Watermark;
+import io.stanchion.raftsm.correction.RaftServerCloser;
 import io.stanchion.raftsm.correction.SnapshotRequests;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.GroupMember;
@@ -501,6 +502,6 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             return;
         }
         server = null;
-        present.close();
+        RaftServerCloser.close(present);
     }
 }
