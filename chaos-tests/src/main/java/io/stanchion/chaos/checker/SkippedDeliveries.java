@@ -35,7 +35,8 @@ public final class SkippedDeliveries implements Checker {
         Set<MessageStamp> stalled = DeadLetters.causedByStalls(input, store);
         input.subscriptions().byStateKey().forEach((memory, subscriptions) -> {
             if (subscriptions.stream().anyMatch(one -> one.isConfirmed() && !one.isEnded())) {
-                checkDeliveries(memory, subscriptions, store, stalled, findings);
+                List<Subscription> predecessors = input.subscriptions().possiblePredecessorsOf(subscriptions.get(0));
+                checkDeliveries(memory, subscriptions, predecessors, store, stalled, findings);
             }
         });
         return findings;
@@ -44,6 +45,7 @@ public final class SkippedDeliveries implements Checker {
     private void checkDeliveries(
             String memory,
             List<Subscription> subscriptions,
+            List<Subscription> predecessors,
             NodeStore store,
             Set<MessageStamp> stalled,
             List<Finding> findings) {
@@ -57,6 +59,7 @@ public final class SkippedDeliveries implements Checker {
             return;
         }
         long from = Math.max(channel.first(), beginsAtKnownPosition(plan) ? firstWanted(plan) : seen.first());
+        predecessors.forEach(earlier -> earlier.deliveries().forEach(event -> seen.add(event.sequence())));
         List<Long> missing = channel.messages().stream()
                 .filter(message -> !plan.hasDeadLetters() || !stalled.contains(message.stamp()))
                 .map(StoredMessage::sequence)

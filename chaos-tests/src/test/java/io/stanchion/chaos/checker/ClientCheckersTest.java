@@ -478,6 +478,23 @@ class ClientCheckersTest {
         assertThat(checkerInputFixture.checkedBy(new RedeliveredFlag())).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"25, 9, 0", "25, 7, 1", "23, 9, 1"})
+    void shouldCreditAGroupWithEarlierDeliveriesOnlyIfAnOldMemberMayHaveKeptItAlive(
+            int leftAt, long got, int findings) {
+        SubscriberPlan crew =
+                new SubscriberPlan("crew", CheckerInputFixture.CHANNEL, "", "crew", SubscriberPlan.Start.NEW, 16, 2, 0);
+        subscribe(20, "crew#1", crew);
+        checkerInputFixture.events.add(CheckerInputFixture.delivery(21, "crew#1", got, got, false));
+        checkerInputFixture.events.add(CheckerInputFixture.event(22, Phase.INVOKE, Action.CLOSE, 2000, "crew#1"));
+        checkerInputFixture.events.add(CheckerInputFixture.event(leftAt, Phase.OK, Action.CLOSE, 2000, "crew#1"));
+        subscribe(24, "crew#2", crew);
+        checkerInputFixture.events.add(CheckerInputFixture.delivery(26, "crew#2", 8, 8, true));
+        checkerInputFixture.events.add(CheckerInputFixture.delivery(27, "crew#2", 10, 10, false));
+
+        assertThat(checkerInputFixture.checkedBy(new SkippedDeliveries())).hasSize(findings);
+    }
+
     private void subscribe(double seconds, String party, SubscriberPlan plan) {
         long operation = (long) (seconds * 1000);
         checkerInputFixture.events.add(

@@ -37,6 +37,9 @@ public final class Subscriptions {
         private boolean confirmed;
         private boolean ended;
 
+        /** When the server confirmed the end; {@code Long.MAX_VALUE} if it has not. */
+        private long endConfirmedNanos = Long.MAX_VALUE;
+
         Subscription(SubscriberPlan plan, String memory, Event asked) {
             this.plan = plan;
             this.stateKey = memory;
@@ -80,6 +83,13 @@ public final class Subscriptions {
         public boolean isEnded() {
             return ended;
         }
+
+        private void end(Event event) {
+            ended = true;
+            if (event.phase() == Phase.OK) {
+                endConfirmedNanos = Math.min(endConfirmedNanos, event.nanos());
+            }
+        }
     }
 
     static Subscriptions of(History history) {
@@ -109,7 +119,7 @@ public final class Subscriptions {
             case UNSUBSCRIBE, CLOSE -> end(event);
             case CONNECT -> {
                 if (event.party().equals(event.process())) { // not SessionChurn, which has no subscriptions
-                    endAllOf(event.process());
+                    endAllOf(event);
                 }
             }
             default -> {} // irrelevant to subscriptions
@@ -140,7 +150,7 @@ public final class Subscriptions {
 
     /** A non-durable group keeps its position only while it has members. */
     private String presenceOf(SubscriberPlan plan) {
-        String name = plan.channel() + " group " + plan.group();
+        String name = groupNameOf(plan);
         List<Subscription> known = byParty.values().stream()
                 .filter(subscription -> subscription.stateKey.startsWith(name + INCARNATION))
                 .toList();
@@ -150,27 +160,49 @@ public final class Subscriptions {
         return name + INCARNATION + deletions.getOrDefault(name, 0);
     }
 
+    private static String groupNameOf(SubscriberPlan plan) {
+        return plan.channel() + " group " + plan.group();
+    }
+
     private void end(Event event) {
         Subscription known = byParty.get(event.party());
-        if (known == null || event.phase() != Phase.INVOKE) {
+        if (known == null) {
             return;
         }
-        known.ended = true;
-        if (event.action() == Action.UNSUBSCRIBE && known.plan.isDurable()) {
+        known.end(event);
+        if (event.phase() == Phase.INVOKE && event.action() == Action.UNSUBSCRIBE && known.plan.isDurable()) {
             String name = known.stateKey.substring(0, known.stateKey.lastIndexOf(INCARNATION));
             deletions.merge(name, 1, Integer::sum);
         }
     }
 
     /** A new session of a process ends the subscriptions of its old session. */
-    private void endAllOf(String process) {
+    private void endAllOf(Event connect) {
         byParty.values().stream()
-                .filter(subscription -> subscription.asked.process().equals(process))
-                .forEach(subscription -> subscription.ended = true);
+                .filter(subscription -> subscription.asked.process().equals(connect.process()))
+                .forEach(subscription -> subscription.end(connect));
     }
 
     public Collection<Subscription> all() {
         return byParty.values();
+    }
+
+    /**
+     * The earlier members of a non-durable group whose position this subscription may have inherited. All of them had asked to leave, but the
+     * server may still have had one, and then the group has never ended.
+     *
+     * @param first the first subscription with its {@link Subscription#stateKey}
+     */
+    public List<Subscription> possiblePredecessorsOf(Subscription first) {
+        if (!first.plan.isGroup() || first.plan.isDurable()) {
+            return List.of();
+        }
+        String incarnations = groupNameOf(first.plan) + INCARNATION;
+        List<Subscription> earlier = byParty.values().stream()
+                .takeWhile(other -> other != first)
+                .filter(other -> other.stateKey.startsWith(incarnations))
+                .toList();
+        return earlier.stream().anyMatch(other -> other.endConfirmedNanos > first.asked.nanos()) ? earlier : List.of();
     }
 
     /** The subscriptions that share a position, in the order of their start. */
