@@ -50,8 +50,11 @@ public final class RaftServerCloser {
                     ((AtomicReference<Long>) read(updater.get(), "stopIndex")).set(RaftLog.INVALID_LOG_INDEX);
                 }
             }
-        } catch (IOException | ReflectiveOperationException e) {
-            log.debug("could not check the apply thread of a closing server", e);
+        } catch (IOException e) {
+            log.debug("a closing server no longer has its group", e);
+        } catch (ReflectiveOperationException e) {
+            log.warn("cannot check the apply thread of this Ratis version; if it has failed, closing does not end", e);
+            throw new IllegalStateException(e); // ends the polling
         }
     }
 
