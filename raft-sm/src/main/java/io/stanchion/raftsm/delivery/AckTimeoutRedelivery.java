@@ -78,10 +78,10 @@ final class AckTimeoutRedelivery {
     }
 
     private static boolean isInFlight(PushMember member, PendingMessages.Range range, long lostNanos) {
-        return range.deadlineNanos() - member.state.ackWaitNanos() >= lostNanos - PendingMessages.IN_FLIGHT_NANOS;
+        return member.assignedNanos(range) >= lostNanos - PendingMessages.IN_FLIGHT_NANOS;
     }
 
-    /** A queue group reassigns messages that were never sent to the member; the member keeps the others. */
+    /** A queue group reassigns messages that count as unsent; the member keeps the others. */
     static void redeliverMatching(PushMember member, Predicate<PendingMessages.Range> which) {
         Dispatcher consumer = member.consumer;
         List<PendingMessages.Range> unsent = new ArrayList<>();

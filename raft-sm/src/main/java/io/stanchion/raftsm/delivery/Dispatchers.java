@@ -461,6 +461,11 @@ public final class Dispatchers {
         }
     }
 
+    @Nullable
+    PushMember member(long subscription) {
+        return members.get(subscription);
+    }
+
     /** Whether this subscription exists. */
     public boolean has(long subscription) {
         return members.containsKey(subscription);

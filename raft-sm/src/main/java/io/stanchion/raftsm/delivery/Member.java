@@ -67,10 +67,15 @@ abstract sealed class Member permits PushMember, PullMember {
 
     /** Adds the pending messages that a report covers to the report. */
     void addTo(ConsumerProgress.Builder report, SequenceRanges covered) {
-        List<Long> numbers = RangeCodec.encode(pending.rangesBeginningIn(covered));
+        List<Long> numbers = RangeCodec.encode(asReported(pending.rangesBeginningIn(covered)));
         if (!numbers.isEmpty()) {
             report.addMembers(MemberProgress.newBuilder().setSubscription(id()).addAllPending(numbers));
         }
+    }
+
+    /** These pending messages as the next leader is to see them. */
+    List<Range> asReported(List<Range> ranges) {
+        return ranges;
     }
 
     static Member lessLoaded(@Nullable Member one, Member other) {

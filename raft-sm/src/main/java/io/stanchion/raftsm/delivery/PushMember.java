@@ -29,6 +29,10 @@ final class PushMember extends Member {
     @Nullable
     MemberPrefetch prefetch;
 
+    /** Null unless its messages have recently waited long to be sent. */
+    @Nullable
+    DelayedMessages delayed;
+
     PushMember(Dispatcher consumer, MemberState state, List<Range> restored) {
         super(consumer, restored);
         this.state = state;
@@ -87,6 +91,18 @@ final class PushMember extends Member {
     long deadline(long nowNanos) {
         long exact = nowNanos + state.ackWaitNanos();
         return Math.floorDiv(exact + DEADLINE_STEP_NANOS - 1, DEADLINE_STEP_NANOS) * DEADLINE_STEP_NANOS;
+    }
+
+    /** When these pending messages were last assigned to it, on the log's clock. */
+    long assignedNanos(Range range) {
+        return range.deadlineNanos() - state.ackWaitNanos();
+    }
+
+    @Override
+    List<Range> asReported(List<Range> ranges) {
+        return delayed == null
+                ? ranges
+                : ranges.stream().map(delayed::asReported).toList();
     }
 
     @Override

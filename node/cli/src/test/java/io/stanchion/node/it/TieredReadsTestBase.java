@@ -12,6 +12,7 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.remote.RemoteStorages;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.model.row.ObjectId;
 import io.stanchion.raftsm.remote.RemoteStorage;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +43,9 @@ abstract class TieredReadsTestBase {
     /** More than there are threads for loads or for queries. */
     private static final int READERS = 13;
 
+    /** A new leader takes an older delivery for arrived, unless the log says that it was not sent. */
+    private static final long IN_FLIGHT_SECONDS = TimeUnit.NANOSECONDS.toSeconds(PendingMessages.IN_FLIGHT_NANOS);
+
     /** The objects of the texts, by key. */
     private final Map<String, byte[]> offloaded = new HashMap<>();
 
@@ -58,7 +63,7 @@ abstract class TieredReadsTestBase {
     void offloadMessages(@TempDir Path directory) throws Exception {
         String settings = UNTIERED
                 + "tiered_storage { %s, local_bytes: 8KB, object_bytes: 8KB }\n".formatted(startStore(directory));
-        cluster = TestCluster.startWith(index -> settings, 3, List.of());
+        cluster = TestCluster.startWith(settings, 3);
         storage = RemoteStorages.open(new ConfigLoader(ProgramName.STANCHION)
                 .loadAny(cluster.awaitLeader().file().toString())
                 .tieredStorage()
@@ -171,7 +176,8 @@ abstract class TieredReadsTestBase {
         Received received;
         try (AutoCloseable repair = delete(offloaded)) {
             received = subscribe(session, "old", options().deliverAllAvailable());
-            await().until(() -> metric(leader, "fetch_failures_total") > 0);
+            await().until(() -> metric(leader, "fetch_wait_seconds") > IN_FLIGHT_SECONDS + 1);
+            publish(session, "later", "shows the next leader how long this one was active");
             leader.stopAbruptly();
             cluster.restart(leader);
         }

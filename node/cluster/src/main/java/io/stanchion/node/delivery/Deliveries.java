@@ -143,7 +143,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                 context,
                 prefetcher,
                 inboxes,
-                dispatchers.prefetchReports(),
+                dispatchers,
+                tasks,
                 (subscription, letter) -> mailbox.post(() -> dispatchers.onLetterDeleted(subscription, letter)));
         stan.prefetch().setEnabledForGroups(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
@@ -327,7 +328,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             early.forEach(Runnable::run);
             early.clear();
         }
-        ackDeadlines.queueDue(clocks.logNanos());
+        long logNanos = clocks.logNanos();
+        ackDeadlines.queueDue(logNanos);
+        stan.sampler().queueDue(logNanos);
         inboxes.poll(this);
         tasks.runSlice();
         stan.retryBackpressured();
@@ -371,8 +374,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     }
 
     /** On the log's clock, or {@link DeadlineQueue#NONE}. */
-    long nextAckDeadline() {
-        return Math.min(ackDeadlines.next(), jetStream == null ? DeadlineQueue.NONE : jetStream.nextTimer());
+    long nextMemberTimer() {
+        long ofStan = Math.min(ackDeadlines.next(), stan.sampler().next());
+        return Math.min(ofStan, jetStream == null ? DeadlineQueue.NONE : jetStream.nextTimer());
     }
 
     void close() {

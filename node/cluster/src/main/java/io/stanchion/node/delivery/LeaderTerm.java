@@ -289,7 +289,7 @@ final class LeaderTerm implements Runnable {
                 .min()
                 .orElse(DeadlineQueue.NONE);
         long monotonic = byMonotonic == DeadlineQueue.NONE ? sleepNanosMax : byMonotonic - clocks.monotonicNanos();
-        long byLog = Math.min(deliveries.nextAckDeadline(), channels.next());
+        long byLog = Math.min(deliveries.nextMemberTimer(), channels.next());
         long log = byLog == DeadlineQueue.NONE ? sleepNanosMax : byLog - clocks.logNanos();
         return Math.max(0, Math.min(monotonic, log));
     }

@@ -11,11 +11,13 @@ import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.Delivery;
-import io.stanchion.raftsm.delivery.PrefetchProgressHandler;
+import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.NotFetchedException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -40,6 +42,7 @@ final class StanDeliveries implements SendLoop.Sender {
     private final StanPrefetch prefetch;
     private final SubscriberReconnectMonitor inboxes;
     private final DeliveryTrace trace;
+    private final BacklogSampler sampler;
 
     /** Receives the subscription, and the dead letter that a delivery has not found. */
     private final BiConsumer<Long, LetterReference> onLetterDeleted;
@@ -55,7 +58,8 @@ final class StanDeliveries implements SendLoop.Sender {
             LeaderContext context,
             Prefetcher prefetcher,
             SubscriberReconnectMonitor inboxes,
-            PrefetchProgressHandler reports,
+            Dispatchers dispatchers,
+            TimeSlicedQueue<Runnable> tasks,
             BiConsumer<Long, LetterReference> onLetterDeleted) {
         this.onLetterDeleted = onLetterDeleted;
         this.loop = loop;
@@ -63,9 +67,14 @@ final class StanDeliveries implements SendLoop.Sender {
         this.counters = context.counters();
         this.reader = context.reader();
         this.page = new DeliveryPage(reader);
-        this.prefetch = new StanPrefetch(this, prefetcher, reports, loop, context.clocks(), page);
+        this.prefetch = new StanPrefetch(this, prefetcher, dispatchers.prefetchReports(), loop, context.clocks(), page);
         this.inboxes = inboxes;
         this.trace = new DeliveryTrace(context.clientOf());
+        this.sampler = new BacklogSampler(dispatchers, context.clocks(), tasks, this::queued);
+    }
+
+    BacklogSampler sampler() {
+        return sampler;
     }
 
     StanPrefetch prefetch() {
@@ -105,9 +114,18 @@ final class StanDeliveries implements SendLoop.Sender {
     @Override
     public void sendPage(long subscription) {
         SubscriptionBacklog backlog = backlogs.get(subscription);
-        if (backlog == null || loop.large().isBusy(subscription)) {
+        if (backlog == null) {
             return;
         }
+        if (!loop.large().isBusy(subscription)) {
+            sendIfReady(subscription, backlog);
+        }
+        if (!backlog.isEmpty()) {
+            sampler.watch(subscription);
+        }
+    }
+
+    private void sendIfReady(long subscription, SubscriptionBacklog backlog) {
         MessageBus bus = clients.to(backlog.first().channel()).bus();
         if (!inboxes.isPresent(backlog.first(), bus)) {
             return;
@@ -169,6 +187,11 @@ final class StanDeliveries implements SendLoop.Sender {
     boolean isWaiting(long subscription, long sequence) {
         SubscriptionBacklog backlog = backlogs.get(subscription);
         return backlog != null && backlog.contains(sequence);
+    }
+
+    private Collection<Delivery> queued(long subscription) {
+        SubscriptionBacklog backlog = backlogs.get(subscription);
+        return backlog == null ? List.of() : backlog.deliveries();
     }
 
     /** A message up to which {@link #isWaiting} has the same answer as for this one. */

@@ -2,6 +2,8 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -107,6 +109,11 @@ final class SubscriptionBacklog {
             return Long.MAX_VALUE;
         }
         return next.first() <= sequence ? next.last() : next.first() - 1;
+    }
+
+    /** A view, in sequence order. */
+    Collection<Delivery> deliveries() {
+        return Collections.unmodifiableCollection(owed.values());
     }
 
     int size() {

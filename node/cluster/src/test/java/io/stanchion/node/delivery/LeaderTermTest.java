@@ -177,7 +177,7 @@ class LeaderTermTest {
 
         leader.perform(deliver(), new Effect.MemberLeft(subscriptions, false));
 
-        assertThat(leader.term.deliveries().nextAckDeadline()).isEqualTo(DeadlineQueue.NONE);
+        assertThat(leader.term.deliveries().nextMemberTimer()).isEqualTo(DeadlineQueue.NONE);
     }
 
     @Test

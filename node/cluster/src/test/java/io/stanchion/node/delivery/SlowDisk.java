@@ -8,9 +8,12 @@ import java.util.stream.LongStream;
 /** Knows which messages are not in memory. Loads wait until the test releases them. */
 final class SlowDisk {
     private final Set<Long> notInMemory = ConcurrentHashMap.newKeySet();
-    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> released = new CompletableFuture<>();
 
     void holds(long first, long last) {
+        if (released.isDone()) {
+            released = new CompletableFuture<>();
+        }
         LongStream.rangeClosed(first, last).forEach(notInMemory::add);
     }
 

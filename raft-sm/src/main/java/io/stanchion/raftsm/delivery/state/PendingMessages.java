@@ -23,10 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingMessages {
     /**
-     * A leader sends at once. So a message that was delivered longer than this before a leader or a connection was lost
-     * has arrived, and only later messages may be lost. This is wrong for a subscriber that reads so slowly that
-     * messages queue up for it, and for a subscriber whose host was unreachable: such a subscriber gets the messages
-     * again when their deadline has passed.
+     * A message that was delivered longer than this before a leader or a connection was lost counts as arrived, unless the leader has reported
+     * it as unsent. This is wrong for a subscriber that loses its connection while it reads so slowly that messages queue up for it, and for a
+     * subscriber whose host was unreachable: such a subscriber gets the messages again when their deadline has passed.
      */
     public static final long IN_FLIGHT_NANOS = 5_000_000_000L;
 
@@ -89,7 +88,7 @@ public final class PendingMessages {
      * @param deadlineNanos {@link #EXHAUSTED} if these messages are not redelivered any more
      * @param redeliveries how often these messages were redelivered
      * @param failures how many deliveries were sent and never acknowledged
-     * @param term term of the last delivery; 0 if they were never sent to the present subscriber
+     * @param term term of the last delivery; 0 if they were never sent to the present subscriber, or so late that they may not have arrived
      * @param hasIgnoredAck whether an ack for the last delivery was not recorded, so that it has not failed. Only the leader knows this
      */
     public record Range(

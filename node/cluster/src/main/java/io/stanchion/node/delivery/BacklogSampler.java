@@ -1,0 +1,59 @@
+package io.stanchion.node.delivery;
+
+import io.stanchion.raftsm.delivery.DelayedMessages;
+import io.stanchion.raftsm.delivery.Delivery;
+import io.stanchion.raftsm.delivery.Dispatchers;
+import java.util.Collection;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the dispatchers about messages that stay in a {@link SubscriptionBacklog}, see {@link DelayedMessages}. A subscription whose messages are
+ * sent in one turn needs no timer. Owned by the thread {@code leader-term}.
+ */
+final class BacklogSampler implements MemberTimers.Listener {
+    private final Dispatchers dispatchers;
+    private final LeaderClocks clocks;
+    private final LongFunction<Collection<Delivery>> queued;
+    private final MemberTimers timers;
+
+    /** @param queued returns the deliveries in a subscription's backlog */
+    BacklogSampler(
+            Dispatchers dispatchers,
+            LeaderClocks clocks,
+            TimeSlicedQueue<Runnable> tasks,
+            LongFunction<Collection<Delivery>> queued) {
+        this.dispatchers = dispatchers;
+        this.clocks = clocks;
+        this.queued = queued;
+        this.timers = new MemberTimers(tasks, this);
+    }
+
+    /** Schedules the next sample of a subscription, unless it has one. */
+    void watch(long subscription) {
+        if (!timers.isArmed(subscription) && dispatchers.has(subscription)) {
+            timers.arm(subscription, clocks.logNanos() + DelayedMessages.SAMPLE_NANOS);
+        }
+    }
+
+    void queueDue(long logNanos) {
+        timers.queueDue(logNanos);
+    }
+
+    /** On the log's clock, or {@link DeadlineQueue#NONE}. */
+    long next() {
+        return timers.next();
+    }
+
+    @Override
+    public @Nullable String accountOf(long subscription) {
+        return dispatchers.turns().accountOfSubscription(subscription);
+    }
+
+    @Override
+    public void onTimer(long subscription) {
+        if (DelayedMessages.sample(dispatchers, subscription, queued.apply(subscription))) {
+            watch(subscription);
+        }
+    }
+}
