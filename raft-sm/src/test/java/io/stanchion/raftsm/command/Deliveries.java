@@ -455,7 +455,8 @@ final class Deliveries {
             boolean isNewBuffer = prefetch != null && prefetch.until() > delivery.last() && random.nextInt(4) > 0;
             if (prefetch != null && (prefetchBuffers.containsKey(ackInbox) || isNewBuffer)) {
                 PrefetchBuffer<Long> buffer = prefetchBuffers.computeIfAbsent(
-                        ackInbox, inbox -> new PrefetchBuffer<>(prefetch.window(), next -> take(inbox, next)));
+                        ackInbox,
+                        inbox -> new PrefetchBuffer<>(prefetch.window(), next -> take(sub.id(), inbox, next)));
                 long last = random.nextLong(delivery.last(), prefetch.until() + 1);
                 for (long i = delivery.first(); i <= last; i++) {
                     buffer.add(i, i);
@@ -469,7 +470,7 @@ final class Deliveries {
         }
 
         /** Returns false if the client does not use this inbox any more. */
-        private boolean take(String ackInbox, long message) {
+        private boolean take(long subscription, String ackInbox, long message) {
             Subscription sub = state.subscriptionByAckInbox(ackInbox);
             boolean isThere = sub != null
                     && sub.isOnline()
@@ -478,8 +479,8 @@ final class Deliveries {
                     && deliveryChecker.of(sub.consumer().id()) != null;
             if (isThere) {
                 deliveryChecker.receive(sub, known.get(sub.id()), SequenceSpan.of(message, message), 0);
-            } else if (sub != null) {
-                deaf.add(sub.id());
+            } else {
+                deaf.add(subscription);
             }
             return isThere;
         }

@@ -19,6 +19,7 @@ final class SimulationTest {
     private static final int REMOTE_COPY_SEEDS = 20;
     private static final long IMPORT_SKIPS_SEQUENCES = 3691900214320407616L;
     private static final long ACK_AFTER_FAILOVER_AND_CLOSE = 5176542298811791730L;
+    private static final long PREFETCH_FOR_A_CLOSED_DURABLE = 7453586191606564581L;
     private static final long DEAD_LETTER_OWED_AT_FAILOVER = 286986940426255501L;
     private static final long RESTORE_AFTER_FILTER_CHANGE = 1607828961479011424L;
     private static final long DELETION_BEFORE_READ = 226369361058073671L;
@@ -27,7 +28,7 @@ final class SimulationTest {
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
-        Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES, ACK_AFTER_FAILOVER_AND_CLOSE)
+        Seeds.of(SEEDS, IMPORT_SKIPS_SEQUENCES, ACK_AFTER_FAILOVER_AND_CLOSE, PREFETCH_FOR_A_CLOSED_DURABLE)
                 .forEach(seed -> run(seed, () -> new Simulation(seed).run()));
     }
 
