@@ -57,7 +57,7 @@ public final class DelayedMessages {
 
     private void removeArrived(long nowNanos, DirtyConsumers dirty) {
         for (Range range : messages.ranges()) {
-            if (range.deadlineNanos() <= nowNanos) {
+            if (range.deadlineNanos() <= nowNanos || !member.pending.hasAny(range.first(), range.last())) {
                 messages.remove(range.first(), range.last());
                 markChanged(range, dirty);
             }

@@ -1,31 +1,30 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.raftsm.delivery.DelayedMessages;
-import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.Dispatchers;
-import java.util.Collection;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the dispatchers about messages that stay in a {@link SubscriptionBacklog}, see {@link DelayedMessages}. A subscription whose messages are
- * sent in one turn needs no timer. Owned by the thread {@code leader-term}.
+ * Tells the dispatchers about messages that stay in a {@link SubscriptionBacklog}, see {@link DelayedMessages}, and drops those that are no
+ * longer pending. A subscription whose messages are sent in one turn needs no timer. Owned by the thread {@code leader-term}.
  */
 final class BacklogSampler implements MemberTimers.Listener {
     private final Dispatchers dispatchers;
     private final LeaderClocks clocks;
-    private final LongFunction<Collection<Delivery>> queued;
+    private final LongFunction<@Nullable SubscriptionBacklog> backlogs;
     private final MemberTimers timers;
 
-    /** @param queued returns the deliveries in a subscription's backlog */
+    /** @param backlogs returns a subscription's backlog, or null if nothing is queued */
     BacklogSampler(
             Dispatchers dispatchers,
             LeaderClocks clocks,
             TimeSlicedQueue<Runnable> tasks,
-            LongFunction<Collection<Delivery>> queued) {
+            LongFunction<@Nullable SubscriptionBacklog> backlogs) {
         this.dispatchers = dispatchers;
         this.clocks = clocks;
-        this.queued = queued;
+        this.backlogs = backlogs;
         this.timers = new MemberTimers(tasks, this);
     }
 
@@ -52,7 +51,11 @@ final class BacklogSampler implements MemberTimers.Listener {
 
     @Override
     public void onTimer(long subscription) {
-        if (DelayedMessages.sample(dispatchers, subscription, queued.apply(subscription))) {
+        SubscriptionBacklog backlog = backlogs.apply(subscription);
+        if (backlog != null) {
+            backlog.pruneTail(dispatchers::isPending);
+        }
+        if (DelayedMessages.sample(dispatchers, subscription, backlog == null ? List.of() : backlog.deliveries())) {
             watch(subscription);
         }
     }

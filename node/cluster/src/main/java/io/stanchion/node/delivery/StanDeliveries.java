@@ -14,10 +14,8 @@ import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.NotFetchedException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -70,7 +68,7 @@ final class StanDeliveries implements SendLoop.Sender {
         this.prefetch = new StanPrefetch(this, prefetcher, dispatchers.prefetchReports(), loop, context.clocks(), page);
         this.inboxes = inboxes;
         this.trace = new DeliveryTrace(context.clientOf());
-        this.sampler = new BacklogSampler(dispatchers, context.clocks(), tasks, this::queued);
+        this.sampler = new BacklogSampler(dispatchers, context.clocks(), tasks, backlogs::get);
     }
 
     BacklogSampler sampler() {
@@ -187,11 +185,6 @@ final class StanDeliveries implements SendLoop.Sender {
     boolean isWaiting(long subscription, long sequence) {
         SubscriptionBacklog backlog = backlogs.get(subscription);
         return backlog != null && backlog.contains(sequence);
-    }
-
-    private Collection<Delivery> queued(long subscription) {
-        SubscriptionBacklog backlog = backlogs.get(subscription);
-        return backlog == null ? List.of() : backlog.deliveries();
     }
 
     /** A message up to which {@link #isWaiting} has the same answer as for this one. */

@@ -81,9 +81,21 @@ final class SubscriptionBacklog {
      */
     void prune(Predicate<Delivery> isPending) {
         if (owed.size() >= pruneAtSize) {
-            owed.values().removeIf(isPending.negate());
-            pruneAtSize = Math.max(PRUNED_SIZE_MIN, 2 * owed.size());
+            pruneAfter(0, isPending);
         }
+    }
+
+    /**
+     * Like {@link #prune}, but scans at any size. No budget counts obsolete deliveries, so they must not stay in a backlog that has stopped
+     * growing. Keeps the first delivery, which may be loading.
+     */
+    void pruneTail(Predicate<Delivery> isPending) {
+        pruneAfter(owed.firstKey(), isPending);
+    }
+
+    private void pruneAfter(long sequence, Predicate<Delivery> isPending) {
+        owed.tailMap(sequence, false).values().removeIf(isPending.negate());
+        pruneAtSize = Math.max(PRUNED_SIZE_MIN, 2 * owed.size());
     }
 
     void dropFirstDeliveriesUpTo(long sequence) {

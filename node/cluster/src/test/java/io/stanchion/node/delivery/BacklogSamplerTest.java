@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.effect.Effect;
 import java.util.Collection;
@@ -76,6 +77,30 @@ class BacklogSamplerTest {
         passSeconds(24); // the ack wait of 1 and 2 is over
 
         assertThat(reportedTerms()).containsExactly(UNSENT, UNSENT, TERM);
+    }
+
+    @Test
+    void shouldDropQueuedDeliveriesThatWereAcknowledgedAlthoughNoOtherFollows() {
+        leader.store(3, "", "c");
+        leader.store(4, "", "d");
+        leader.perform(LeaderFixture.stored(4));
+        leader.deliver(new Delivery(1, "inbox", 9, "orders", 3, 3, 1, null));
+        leader.acknowledge(1, 3, 3, 1);
+        passSeconds(2);
+
+        leader.disk.release();
+        leader.runUntil(() -> received.size() >= 3);
+        assertThat(received).extracting(MsgProto::getSequence).containsExactly(1L, 2L, 4L);
+    }
+
+    @Test
+    void shouldForgetADelayedMessageOnceItIsAcknowledged() {
+        passSeconds(4);
+        sendSecondMessage();
+        leader.acknowledge(1, 2, 2, 1);
+        passSeconds(2);
+
+        assertThat(leader.term.deliveries().nextMemberTimer()).isGreaterThan(leader.now() + SECOND);
     }
 
     private void sendSecondMessage() {
