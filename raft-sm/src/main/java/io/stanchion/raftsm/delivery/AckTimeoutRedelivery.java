@@ -69,12 +69,19 @@ final class AckTimeoutRedelivery {
         redeliverMatching(member, range -> range.term() == 0 || isInFlight(member, range, lostNanos));
     }
 
-    /** Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. */
-    static void redeliverAfterFailover(PushMember member, long lostNanos) {
-        redeliverMatching(
-                member,
-                range -> range.term() == 0
-                        || (range.term() != member.consumer.term && isInFlight(member, range, lostNanos)));
+    /**
+     * Redelivers the messages that may have been in flight when an earlier leader was lost at {@code lostNanos}. A queue group spreads the unsent
+     * messages of all holders in one round robin. Otherwise 1 000 holders of one message each would all pass it to the first member.
+     */
+    static void redeliverAfterFailover(Dispatcher consumer, List<PushMember> holders, long lostNanos) {
+        List<PendingMessages.Range> unsent = new ArrayList<>();
+        for (PushMember holder : holders) {
+            unsent.addAll(redeliverToHolder(
+                    holder,
+                    range -> range.term() == 0
+                            || (range.term() != consumer.term && isInFlight(holder, range, lostNanos))));
+        }
+        reassign(consumer, unsent);
     }
 
     private static boolean isInFlight(PushMember member, PendingMessages.Range range, long lostNanos) {
@@ -83,6 +90,12 @@ final class AckTimeoutRedelivery {
 
     /** A queue group reassigns messages that count as unsent; the member keeps the others. */
     static void redeliverMatching(PushMember member, Predicate<PendingMessages.Range> which) {
+        reassign(member.consumer, redeliverToHolder(member, which));
+    }
+
+    /** Returns the unsent messages of a queue group instead of sending them. They are pending nowhere until the caller reassigns them. */
+    private static List<PendingMessages.Range> redeliverToHolder(
+            PushMember member, Predicate<PendingMessages.Range> which) {
         Dispatcher consumer = member.consumer;
         List<PendingMessages.Range> unsent = new ArrayList<>();
         List<PendingMessages.Range> chosen =
@@ -95,6 +108,10 @@ final class AckTimeoutRedelivery {
                 consumer.redeliverWithinLimit(member, range);
             }
         }
+        return unsent;
+    }
+
+    private static void reassign(Dispatcher consumer, List<PendingMessages.Range> unsent) {
         if (!unsent.isEmpty()) {
             consumer.reassign(unsent, new ReassignmentTargets(consumer.members(), 0));
         }

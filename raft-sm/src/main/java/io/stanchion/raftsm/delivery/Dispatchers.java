@@ -147,16 +147,16 @@ public final class Dispatchers {
         if (consumer.dropTrimmed()) {
             dirtyConsumers.add(consumer); // the log still has them as pending
         }
-        PushMember.allOf(consumer).forEach(member -> takeOver(consumer, member));
-    }
-
-    private void takeOver(Dispatcher consumer, PushMember member) {
-        if (member.isStarted() && !member.pending.isEmpty()) {
-            AckTimeoutRedelivery.redeliverAfterFailover(member, deliveredUntilNanos);
-            AckTimeoutRedelivery.redeliverOrDefer(member, logNanos.getAsLong(), sink);
+        List<PushMember> all = PushMember.allOf(consumer);
+        List<PushMember> holders = all.stream()
+                .filter(member -> member.isStarted() && !member.pending.isEmpty())
+                .toList();
+        AckTimeoutRedelivery.redeliverAfterFailover(consumer, holders, deliveredUntilNanos);
+        for (PushMember holder : holders) {
+            AckTimeoutRedelivery.redeliverOrDefer(holder, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
         }
-        member.armTimer();
+        all.forEach(PushMember::armTimer);
     }
 
     // Effects of applied entries
