@@ -29,10 +29,12 @@ final class ObjectUploads {
     private final long term;
     private final Executor uploaders;
     private final Deque<Future<List<Offload>>> running = new ArrayDeque<>();
-    private final Deque<Future<ReplyProto>> proposed = new ArrayDeque<>();
+    private final Deque<Proposal> proposed = new ArrayDeque<>();
     private int proposedRuns;
     private long lastNumber;
     private boolean hasMoved;
+
+    private record Proposal(Future<ReplyProto> reply, int runs) {}
 
     ObjectUploads(TierContext context, TierReader store, long term, Executor uploaders) {
         this.context = context;
@@ -84,20 +86,19 @@ final class ObjectUploads {
     private void proposeOldest() throws IOException, InterruptedException {
         for (Offload block : TierContext.await(running.remove())) {
             int runs = Math.max(BLOCK_RUNS_MIN, block.runs());
-            if (proposedRuns + runs > PROPOSED_RUNS_MAX) {
-                awaitReplies();
+            while (proposedRuns + runs > PROPOSED_RUNS_MAX) {
+                awaitOldestReply();
             }
+            proposed.add(new Proposal(context.log().apply(block.toProto()), runs));
             proposedRuns += runs;
-            proposed.add(context.log().apply(block.toProto()));
         }
     }
 
     /** A refusal needs no action: the messages stay local, and the object becomes an orphan. */
-    private void awaitReplies() throws IOException, InterruptedException {
-        while (!proposed.isEmpty()) {
-            hasMoved |= !TierContext.await(proposed.remove()).hasRefusal();
-        }
-        proposedRuns = 0;
+    private void awaitOldestReply() throws IOException, InterruptedException {
+        Proposal oldest = proposed.remove();
+        proposedRuns -= oldest.runs;
+        hasMoved |= !TierContext.await(oldest.reply).hasRefusal();
     }
 
     /** Waits for all uploads and replies. Returns whether the log has accepted a block since the last {@link #cancel}. */
@@ -105,7 +106,9 @@ final class ObjectUploads {
         while (!running.isEmpty()) {
             proposeOldest();
         }
-        awaitReplies();
+        while (!proposed.isEmpty()) {
+            awaitOldestReply();
+        }
         return hasMoved;
     }
 

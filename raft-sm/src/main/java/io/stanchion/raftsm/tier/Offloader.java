@@ -23,8 +23,11 @@ public final class Offloader {
     /** How many objects are uploaded at once. */
     static final int UPLOADS_MAX = 6;
 
-    /** After about this many objects, the next channel has its turn. */
-    private static final int TURN_OBJECTS = 16;
+    /**
+     * After about this many objects, the next channel has its turn. A pass ends by waiting for all its uploads, so a turn must be much longer than
+     * {@link #UPLOADS_MAX} to keep them busy.
+     */
+    private static final int TURN_OBJECTS = 64;
 
     private static final int CHANNELS_PER_QUERY = 256;
 

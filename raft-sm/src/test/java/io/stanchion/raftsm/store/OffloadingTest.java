@@ -52,6 +52,7 @@ class OffloadingTest {
         cluster.leader().flush();
 
         cluster.offload();
+        cluster.offload(); // a pass counts the framing of its objects as moved, so it may leave a few messages
         cluster.leader().flush();
         cluster.leader().store().reclaimSpace();
 
