@@ -8,6 +8,7 @@ import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.proto.StanErrors;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A fault that leaves a majority causes no errors at NATS Streaming clients: no operation fails, times out or hangs, and no session is
  * lost. Requests in flight on a broken connection are exempt, because the library cannot know their outcome and the
  * protocol has no retry. Such a publish may also be refused because later publishes have overtaken it. Behind a link, the same
- * applies to requests that were sent during an outage.
+ * applies to requests that were sent during an outage. A connect may lose its client ID to one that the client has just given up.
  *
  * <p>A stall of the client explains a timeout if it has left the server less than the allowed pause. It also explains missed pings.
  */
@@ -61,6 +62,7 @@ public final class ClientErrors implements Checker {
                 Event invoked = event.operation() > 0 ? open.remove(operation) : null;
                 if (isError(event)
                         && !timedOutInStall(invoked, event, input)
+                        && !racedWithAbandonedConnect(event, input)
                         && !wasLost(invoked, event, input, disconnects, outages)) {
                     String how = event.action() + " ended in " + event.phase() + ": " + event.note();
                     findings.add(finding(how, invoked, event));
@@ -91,6 +93,27 @@ public final class ClientErrors implements Checker {
         return event.action() == Action.SESSION_LOST
                 || event.phase() == Phase.FAIL
                 || (event.phase() == Phase.INFO && event.operation() > 0);
+    }
+
+    /**
+     * Of concurrent connects with one client ID, exactly one succeeds, as on nats-streaming-server. That may be the client's previous connect, if
+     * the client has given it up and a node is still working on it.
+     */
+    private static boolean racedWithAbandonedConnect(Event ended, CheckerInput input) {
+        if (ended.action() != Action.CONNECT || !isClientIdTaken(ended)) {
+            return false;
+        }
+        return input.history()
+                .select(one -> one.action() == Action.CONNECT && one.party().equals(ended.party()))
+                .filter(one -> one.nanos() < ended.nanos() && one.phase() != Phase.INVOKE && !isClientIdTaken(one))
+                .max(Comparator.comparingLong(Event::nanos))
+                .filter(previous -> previous.phase() == Phase.INFO
+                        && ended.nanos() - previous.nanos() < input.pauseMax().toNanos())
+                .isPresent();
+    }
+
+    private static boolean isClientIdTaken(Event connect) {
+        return connect.note().contains(StanErrors.DUPLICATE_CLIENT);
     }
 
     private static boolean timedOutInStall(@Nullable Event invoked, Event ended, CheckerInput input) {

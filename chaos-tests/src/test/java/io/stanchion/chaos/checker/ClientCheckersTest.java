@@ -280,6 +280,36 @@ class ClientCheckersTest {
     }
 
     @Test
+    void shouldForgiveATakenClientIdOnlyRightAfterAnAbandonedConnect() {
+        List<Event> events = checkerInputFixture.events;
+        addConnect(13, 12, Phase.FAIL, StanErrors.DUPLICATE_CLIENT);
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).hasSize(1);
+
+        addConnect(12, 11, Phase.INFO, "the server closed the connection");
+        events.add(CheckerInputFixture.event(12.1, Phase.INFO, Action.DISCONNECT, 0, "client"));
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors())).isEmpty();
+
+        addConnect(60, 20, Phase.INFO, StanErrors.DUPLICATE_CLIENT);
+        addConnect(61, 21, Phase.INFO, StanErrors.DUPLICATE_CLIENT);
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors()))
+                .as("much later")
+                .hasSize(2);
+
+        addConnect(14, 13, Phase.OK, "");
+        addConnect(15, 14, Phase.FAIL, StanErrors.DUPLICATE_CLIENT);
+        assertThat(checkerInputFixture.checkedBy(new ClientErrors()))
+                .as("after a success")
+                .hasSize(3);
+    }
+
+    private void addConnect(double second, long operation, Phase outcome, String note) {
+        List<Event> events = checkerInputFixture.events;
+        events.add(CheckerInputFixture.event(second, Phase.INVOKE, Action.CONNECT, operation, "client"));
+        events.add(CheckerInputFixture.event(second + 0.5, outcome, Action.CONNECT, operation, "client")
+                .withNote(note));
+    }
+
+    @Test
     void shouldForgiveAnOvertakenPublishOnlyAfterAnUnplannedBreak() {
         checkerInputFixture.events.add(CheckerInputFixture.publish(12, Phase.INVOKE, 11));
         checkerInputFixture.events.add(
