@@ -21,6 +21,11 @@ record AccountSessions(String account, SessionView all) implements SessionView {
     }
 
     @Override
+    public long lastAppliedNumber() {
+        return all.lastAppliedNumber();
+    }
+
+    @Override
     public boolean hasInboxes(QualifiedName user, String prefix) {
         return all.hasInboxes(user, prefix);
     }

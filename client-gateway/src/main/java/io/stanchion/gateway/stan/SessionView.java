@@ -15,6 +15,9 @@ public interface SessionView {
      */
     long numberOf(String clientId);
 
+    /** The highest session number that this replica has seen, in any account. Numbers rise in the order of the log. */
+    long lastAppliedNumber();
+
     /** The heartbeat inbox of the session with this client ID; empty if this replica knows no such session. */
     String heartbeatInboxOf(String clientId);
 

@@ -46,7 +46,7 @@ final class StanConnectHandler implements Subscriber {
     private final LinkFencingAppender requests;
     private final ReplySender replies;
     private final LivenessProbe livenessProbe;
-    private final NewSessionBarrier newSessions;
+    private final RecentSessions sessions;
     private final RefusalLogger refusals;
     private final Set<String> checking = ConcurrentHashMap.newKeySet();
 
@@ -67,9 +67,9 @@ final class StanConnectHandler implements Subscriber {
             ReplicatedLog raftLog,
             LinkFencingAppender requests,
             LivenessProbe livenessProbe,
-            NewSessionBarrier newSessions,
+            RecentSessions sessions,
             RefusalLogger refusals) {
-        this.newSessions = newSessions;
+        this.sessions = sessions;
         this.refusals = refusals;
         this.subjects = subjects;
         this.owner = owner;
@@ -90,7 +90,7 @@ final class StanConnectHandler implements Subscriber {
         } else if (!StanAuthorizer.mayUse(StanAuthorizer.of(message), request.getClientId())) {
             refuse(request, caller, StanErrors.NOT_PERMITTED);
         } else if (checking.contains(request.getClientId())) {
-            answer(request, caller, StanErrors.DUPLICATE_CLIENT);
+            refuseAfterOthers(request, caller, StanErrors.DUPLICATE_CLIENT);
         } else {
             Client client = Client.of(message, request.getClientId());
             StanAuthorizer.reserve(message, request.getHeartbeatInbox());
@@ -112,7 +112,7 @@ final class StanConnectHandler implements Subscriber {
     private void onFirstReply(ConnectRequest request, Client client, Caller caller, ReplyProto reply) {
         OpenSessionReply open = reply.getOpenSession();
         if (open.getRegisteredSession() == 0) {
-            answer(request, caller, StanErrors.of(reply.getRefusal()));
+            answer(request, caller, reply);
         } else if (checking.add(request.getClientId())) {
             livenessProbe.probe(
                     Subject.of(open.getRegisteredHeartbeatInbox()),
@@ -120,7 +120,7 @@ final class StanConnectHandler implements Subscriber {
                     open.getRegisteredBehindLink(),
                     alive -> onChecked(request, client, caller, open.getRegisteredSession(), alive));
         } else {
-            answer(request, caller, StanErrors.DUPLICATE_CLIENT);
+            refuseAfterOthers(request, caller, StanErrors.DUPLICATE_CLIENT);
         }
     }
 
@@ -131,7 +131,7 @@ final class StanConnectHandler implements Subscriber {
         } else {
             raftLog.append(ReplicatedLog.NO_CHANNEL, command(request, client, caller, registered), reply -> {
                 checking.remove(request.getClientId());
-                answer(request, caller, StanErrors.of(reply.getRefusal()));
+                answer(request, caller, reply);
             });
         }
     }
@@ -170,18 +170,22 @@ final class StanConnectHandler implements Subscriber {
                 .toList();
     }
 
-    /** An error here depends on the state of this server, unlike an invalid request or a client that has proved to be alive. */
-    private void answer(ConnectRequest request, Caller caller, String error) {
-        if (error.isEmpty()) {
-            log.debug(
-                    "[Client:{}] Connected (Inbox={})",
-                    refusals.fullName(request.getClientId()),
-                    request.getHeartbeatInbox());
-            newSessions.await(
-                    request.getClientId(), request.getHeartbeatInbox(), () -> replies.send(caller, accepted(request)));
-        } else {
-            owner.refuseAfterOthers(request.getSerializedSize(), () -> refuse(request, caller, error));
+    private void answer(ConnectRequest request, Caller caller, ReplyProto reply) {
+        if (reply.hasRefusal()) {
+            refuseAfterOthers(request, caller, StanErrors.of(reply.getRefusal()));
+            return;
         }
+        log.debug(
+                "[Client:{}] Connected (Inbox={})",
+                refusals.fullName(request.getClientId()),
+                request.getHeartbeatInbox());
+        sessions.add(request.getClientId(), reply.getOpenedSession(), request.getHeartbeatInbox());
+        replies.send(caller, accepted(request));
+    }
+
+    /** For an error that depends on the state of this server, unlike an invalid request or a client that has proved to be alive. */
+    private void refuseAfterOthers(ConnectRequest request, Caller caller, String error) {
+        owner.refuseAfterOthers(request.getSerializedSize(), () -> refuse(request, caller, error));
     }
 
     private void refuse(@Nullable ConnectRequest request, Caller caller, String error) {

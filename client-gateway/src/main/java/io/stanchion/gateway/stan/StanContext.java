@@ -34,6 +34,12 @@ public record StanContext(
                 bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected, memory);
     }
 
+    /** A copy with another view of the sessions. */
+    StanContext with(SessionView other) {
+        return new StanContext(
+                bus, requests, timers, log, acks, other, names, deadLetters, exposed, allNodesConnected, memory);
+    }
+
     /**
      * A copy for the service of one account, which sees only that account's state.
      *

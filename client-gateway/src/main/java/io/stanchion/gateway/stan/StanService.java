@@ -49,7 +49,9 @@ public final class StanService implements AutoCloseable {
     }
 
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwnershipFilter owner) {
-        StanContext context = all.in(subjects.account());
+        StanContext ofAccount = all.in(subjects.account());
+        RecentSessions sessions = new RecentSessions(ofAccount.sessions());
+        StanContext context = ofAccount.with(sessions);
         this.subjects = subjects;
         this.owner = owner;
         this.bus = context.bus();
@@ -60,14 +62,7 @@ public final class StanService implements AutoCloseable {
         this.refusals = new RefusalLogger(subjects.account());
         LinkFencingAppender requests = new LinkFencingAppender(context.log());
         this.connects = new StanConnectHandler(
-                subjects,
-                owner,
-                replies,
-                context.log(),
-                requests,
-                livenessProbe,
-                new NewSessionBarrier(context.sessions(), context.timers()),
-                refusals);
+                subjects, owner, replies, context.log(), requests, livenessProbe, sessions, refusals);
         this.pings = new StanPingHandler(replies, requests, context.sessions());
         StanAuthorizer authorizer = new StanAuthorizer(subjects, context.deadLetters(), context.exposed());
         this.publishes = new StanPublishHandler(context, requests, replies, counters, authorizer, refusals, subjects);

@@ -158,6 +158,11 @@ public final class ServiceFixture {
         }
 
         @Override
+        public long lastAppliedNumber() {
+            return sessionNumbers.values().stream().max(Long::compare).orElse(0L);
+        }
+
+        @Override
         public boolean hasInboxes(QualifiedName user, String prefix) {
             return false;
         }

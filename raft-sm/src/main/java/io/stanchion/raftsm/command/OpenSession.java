@@ -9,6 +9,7 @@ import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.version.FeatureLevel;
 
 /**
  * Registers a client. If the client ID is in use, the reply identifies the registered session. The proposer checks
@@ -58,8 +59,11 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
         if (registered != null) {
             state.closeSession(registered, out);
         }
-        state.openSession(session, out);
-        return CommandResult.of(out);
+        long number = state.openSession(session, out);
+        return state.featureLevel() < FeatureLevel.SESSION_NUMBERS
+                ? CommandResult.of(out)
+                : CommandResult.of(
+                        ReplyProto.newBuilder().setOpenedSession(number).build(), out);
     }
 
     private boolean isOverShare(MachineState state) {

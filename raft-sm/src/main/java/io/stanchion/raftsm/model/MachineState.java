@@ -371,14 +371,16 @@ public final class MachineState {
         return sessions.size(source);
     }
 
-    /** @param wanted the new session, still without its number */
-    public void openSession(SessionRecord wanted, EffectCollector out) {
+    /** Registers a session that has no number yet, and returns its number. */
+    public long openSession(SessionRecord wanted, EffectCollector out) {
         ClientSession session = new ClientSession(
                 changeLog, wanted.toBuilder().setNumber(header.nextSession++).build());
         header.changed();
         sessions.add(session);
+        sessions.setLastNumber(session.number());
         session.changed();
         out.add(session.opened());
+        return session.number();
     }
 
     /** Unregisters a client; all its subscriptions are closed. */

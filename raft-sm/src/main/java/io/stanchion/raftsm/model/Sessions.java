@@ -26,6 +26,8 @@ public final class Sessions {
     /** The maps would count their entries one by one. */
     private int size;
 
+    private volatile long lastNumber;
+
     /** Number of sessions by {@link ClientSession#source}, without unknown sources. */
     private final Map<Long, Integer> sizes = new TreeMap<>();
 
@@ -78,6 +80,11 @@ public final class Sessions {
         }
     }
 
+    /** Must follow {@link #add}, so that a reader who sees the number also finds the session. */
+    void setLastNumber(long number) {
+        lastNumber = number;
+    }
+
     void remove(ClientSession session) {
         if (byClientId.remove(session.clientId()) != null) {
             size--;
@@ -111,6 +118,11 @@ public final class Sessions {
     public int heartbeatsMissed(ByteString connId, Login login) {
         ClientSession session = byConnId(connId, login);
         return session == null ? -1 : session.heartbeatsMissed();
+    }
+
+    /** The number of the newest session, even if it has ended. May be called from any thread. */
+    public long lastNumber() {
+        return lastNumber;
     }
 
     /** The number of the session that is registered under a client ID; 0 if there is none. May be called from any thread. */

@@ -100,6 +100,7 @@ final class StateLoader {
             case META -> {
                 if (key.equals(MachineHeader.KEY)) {
                     state.header().restore(MachineRecord.parseFrom(value));
+                    state.sessionTable().setLastNumber(state.header().nextSession - 1);
                 } else if (key.startsWith(DeletedConsumers.KEY_PREFIX)) {
                     state.deletedConsumers().restore(DeletedConsumersRecord.parseFrom(value));
                 } else if (ChunkedData.isKey(key)) {

@@ -382,7 +382,7 @@ final class Scenario {
                 "resent " + reply.getResend().getResent() + ", missing "
                         + reply.getResend().getMissingCount() + ", next letter "
                         + reply.getResend().getNext();
-            case CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
+            case OPENED_SESSION, CLOSE_SUBSCRIPTION, CLOSE_SESSION, STREAM, CONSUMER, DETAIL_NOT_SET -> "ok";
         };
     }
 

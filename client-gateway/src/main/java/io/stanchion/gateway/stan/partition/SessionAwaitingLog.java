@@ -352,7 +352,8 @@ final class SessionAwaitingLog implements ReplicatedLog {
                 return;
             }
             CommandProto.Builder current = command.toBuilder();
-            current.getCloseSessionBuilder().setSession(view.numberOf(clientId));
+            long atArrival = command.getCloseSession().getSession(); // may be ahead of the replica
+            current.getCloseSessionBuilder().setSession(Math.max(atArrival, view.numberOf(clientId)));
             log.append(NO_CHANNEL, current.build(), onReply);
         }
     }

@@ -98,6 +98,11 @@ class OneNodeTest {
             }
 
             @Override
+            public long lastAppliedNumber() {
+                return machine.state().sessionTable().lastNumber();
+            }
+
+            @Override
             public boolean hasInboxes(QualifiedName user, String prefix) {
                 return false;
             }

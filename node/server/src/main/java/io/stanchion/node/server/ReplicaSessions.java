@@ -23,6 +23,11 @@ record ReplicaSessions(StanchionStateMachine machine) implements SessionView {
     }
 
     @Override
+    public long lastAppliedNumber() {
+        return machine.sessions().lastNumber();
+    }
+
+    @Override
     public boolean hasInboxes(QualifiedName user, String prefix) {
         return machine.sessions().hasInboxes(user, prefix);
     }

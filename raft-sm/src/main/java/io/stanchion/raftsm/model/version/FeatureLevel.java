@@ -74,6 +74,9 @@ public final class FeatureLevel {
     /** A dead letter that is refused because its target has too many filters is charged for counting them. */
     public static final int REFUSAL_COSTS = 14;
 
+    /** The reply to a successful connect has the number of the session. */
+    public static final int SESSION_NUMBERS = 15;
+
     private FeatureLevel() {}
 
     /** The first version of the program that knows each level, from the first level on. */
@@ -92,7 +95,8 @@ public final class FeatureLevel {
                 "0.1.0 with resends of deleted messages",
                 "0.1.0 with bounded overlap checks",
                 "0.1.0 with bounded matching",
-                "0.1.0 with bounded refusals of dead letters");
+                "0.1.0 with bounded refusals of dead letters",
+                "0.1.0 with session numbers in replies");
     }
 
     /** The level that a command needs, if it is not the first one. */
