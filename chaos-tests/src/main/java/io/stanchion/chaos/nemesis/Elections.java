@@ -7,7 +7,7 @@ import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.FaultLog;
 import java.time.Duration;
 
-/** Transfers leadership, because an election changes the term and the vote on all disks. */
+/** Transfers leadership. An election changes the term and the vote on all disks. */
 final class Elections {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -28,6 +28,18 @@ final class Elections {
                 .map(NodeProcess::id)
                 .findFirst()
                 .orElseThrow();
+        return tryTransfer(leader, transferee, cluster, faults);
+    }
+
+    /** Retries while the node is catching up. */
+    static void transferTo(NodeProcess node, ProcessCluster cluster, FaultLog faults) {
+        Await.until(
+                node.id() + " did not become leader",
+                LIMIT,
+                () -> tryTransfer(cluster.awaitLeader(LIMIT), node.id(), cluster, faults));
+    }
+
+    private static boolean tryTransfer(NodeProcess leader, String transferee, ProcessCluster cluster, FaultLog faults) {
         try {
             cluster.runAdminCommand(leader, "transfer", transferee);
             faults.record(leader.id() + " transferred leadership to " + transferee);

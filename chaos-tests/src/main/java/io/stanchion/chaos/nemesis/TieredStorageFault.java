@@ -74,8 +74,8 @@ final class TieredStorageFault {
                 StreamingSession.open(cluster.clusterId(), "replay", cluster.urlsFrom(node), LIMIT)) {
             Closeable repair = damage.applyTo(cluster.objectDirectory());
             try (repair) {
-                faults.record("damaged the object store; transferring leadership to " + node.id());
-                cluster.runAdminCommand(node, "transfer", node.id());
+                faults.record("damaged the object store");
+                Elections.transferTo(node, cluster, faults);
                 // The other clients need old messages only by chance.
                 reader.streaming()
                         .subscribe(

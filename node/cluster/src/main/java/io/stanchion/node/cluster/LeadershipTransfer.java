@@ -23,9 +23,6 @@ final class LeadershipTransfer {
     private static final long TRANSFER_MILLIS = 3_000;
     private static final long POLL_MILLIS = 50;
 
-    /** A follower that lacks more entries than this cannot take over leadership: publishing would stop while it catches up. */
-    private static final long BEHIND_MAX = 1_000;
-
     private final RaftNode node;
 
     LeadershipTransfer(RaftNode node) {
@@ -79,7 +76,7 @@ final class LeadershipTransfer {
      *
      * @param nodeId the new leader; empty for the most up-to-date follower
      * @return the ID of the new leader
-     * @throws IOException if this node does not lead, if there is no such member, or if that member does not become leader
+     * @throws IOException if this node does not lead, if there is no such member, or if that member lags or does not become leader
      */
     String transfer(String nodeId) throws IOException {
         RaftServer.Division running = RatisAdminClient.leading(node);
@@ -92,6 +89,7 @@ final class LeadershipTransfer {
         if (!nodeId.isEmpty()) {
             requireAbleToLead(running, nodeId);
         }
+        requireApplied(RaftPeerIds.nodeId(transferee));
         transferTo(running, transferee);
         return RaftPeerIds.nodeId(transferee);
     }
@@ -105,9 +103,17 @@ final class LeadershipTransfer {
                 .mapToLong(TransfereeSelector.Candidate::matchIndex)
                 .max()
                 .orElse(0);
-        if (last - match > BEHIND_MAX) {
+        if (last - match > TransfereeSelector.BEHIND_MAX) {
             throw new IOException("node " + nodeId + " is " + (last - match)
                     + " entries behind, so it cannot lead; wait until it has caught up");
+        }
+    }
+
+    /** Ratis waits only until the transferee has stored the log. Clients would then wait until it has applied it. */
+    private void requireApplied(String nodeId) throws RaftAdmin.TooSoonException {
+        if (node.statsOf(nodeId).lagging()) {
+            throw new RaftAdmin.TooSoonException(
+                    "node " + nodeId + " has not reported that it has applied its log, so it cannot lead yet");
         }
     }
 
@@ -127,7 +133,7 @@ final class LeadershipTransfer {
      *
      * @param isEligible whether a member, given by its node ID, is eligible
      * @return the ID of the new leader
-     * @throws IOException as {@link #transfer}, and if no member is eligible
+     * @throws IOException if this node does not lead, or if no eligible member becomes leader
      */
     String transferAmong(Predicate<String> isEligible) throws IOException {
         RaftServer.Division running = RatisAdminClient.leading(node);

@@ -51,7 +51,7 @@ public final class RaftAdmin {
      *
      * @param nodeId the new leader; empty for the most up-to-date follower
      * @return the ID of the new leader
-     * @throws IOException if this node does not lead, if there is no such member, or if that member does not become leader
+     * @throws IOException if this node does not lead, if there is no such member, or if that member lags or does not become leader
      */
     public String transfer(String nodeId) throws IOException {
         return leadership.transfer(nodeId);
@@ -62,9 +62,9 @@ public final class RaftAdmin {
      *
      * @param isEligible whether a member, given by its node ID, is eligible
      * @return the ID of the new leader
-     * @throws IOException as {@link #transfer}, and if no member is eligible
+     * @throws IOException if this node does not lead, or if no eligible member becomes leader
      */
-    String transferAmong(Predicate<String> isEligible) throws IOException {
+    public String transferAmong(Predicate<String> isEligible) throws IOException {
         return leadership.transferAmong(isEligible);
     }
 
@@ -325,13 +325,16 @@ public final class RaftAdmin {
                         + " ask \"stanchion cluster status\" whether it is a member");
     }
 
-    /** This leader is too new to know which members answer. Nothing was changed; the request can be repeated in a moment. */
+    /** This leader is too new to know which members answer, or the next one lags. Nothing was changed; the request can be repeated. */
     public static final class TooSoonException extends IOException {
         private static final long serialVersionUID = 1;
 
         TooSoonException(List<String> nodeIds) {
-            super("this leader is new and does not know yet whether it reaches " + String.join(", ", nodeIds)
-                    + "; try again in a moment");
+            this("this leader is new and does not know yet whether it reaches " + String.join(", ", nodeIds));
+        }
+
+        TooSoonException(String reason) {
+            super(reason + "; try again in a moment");
         }
     }
 

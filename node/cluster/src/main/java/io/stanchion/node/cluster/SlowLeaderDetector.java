@@ -45,7 +45,7 @@ final class SlowLeaderDetector {
      */
     Optional<Decision> poll(long nowNanos, NodeStats own, List<Candidate> followers) {
         List<Candidate> faster = followers.stream()
-                .filter(Candidate::isEligible)
+                .filter(follower -> follower.isEligible() && !follower.stats().lagging())
                 .filter(follower -> !reason(own, follower).isEmpty())
                 .toList();
         Optional<Candidate> target = TransfereeSelector.choose(faster)
@@ -73,8 +73,7 @@ final class SlowLeaderDetector {
     }
 
     private static boolean isCaughtUp(Candidate target, List<Candidate> followers) {
-        long best = followers.stream().mapToLong(Candidate::matchIndex).max().orElse(0);
-        return best - target.matchIndex() <= TransfereeSelector.LEVEL_ENTRIES;
+        return TransfereeSelector.longestLog(followers) - target.matchIndex() <= TransfereeSelector.LEVEL_ENTRIES;
     }
 
     /** Why the leader counts as slow compared with this follower; empty if it does not, or if there is nothing to compare. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,9 @@ public final class SlowLeaderMonitor implements AutoCloseable {
     private final ScheduledExecutorService thread;
     private volatile boolean stopping;
 
+    /** The highest commit index that this node knew at the previous poll. */
+    private long previousCommitIndex = -1;
+
     /** @param broadcast sends the measurements to the other nodes */
     public SlowLeaderMonitor(
             RaftNode raft, RaftAdmin group, StanchionStateMachine machine, Consumer<NodeStats> broadcast) {
@@ -43,19 +47,22 @@ public final class SlowLeaderMonitor implements AutoCloseable {
         this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemons("node-stats"));
     }
 
-    public void start() {
-        var unused = thread.scheduleWithFixedDelay(this::poll, 1, 1, TimeUnit.SECONDS);
+    /** @param hasCaughtUp whether this node has applied everything that was committed before it started */
+    public void start(BooleanSupplier hasCaughtUp) {
+        var unused = thread.scheduleWithFixedDelay(() -> poll(hasCaughtUp), 1, 1, TimeUnit.SECONDS);
     }
 
     /** Notifies the other nodes that this node is stopping and must not be made leader. */
     public void announceStop() {
         stopping = true;
-        broadcast.accept(new NodeStats(uptimeMillis(), 0, 0, true));
+        broadcast.accept(new NodeStats(uptimeMillis(), 0, 0, true, false));
     }
 
-    private void poll() {
+    private void poll(BooleanSupplier hasCaughtUp) {
         try {
-            NodeStats own = new NodeStats(uptimeMillis(), syncs.sampleMicros(), applications.sampleMicros(), stopping);
+            boolean isLagging = sampleLagging() || !hasCaughtUp.getAsBoolean();
+            NodeStats own = new NodeStats(
+                    uptimeMillis(), syncs.sampleMicros(), applications.sampleMicros(), stopping, isLagging);
             broadcast.accept(own);
             if (!raft.isLeaderReady() || stopping) {
                 slowLeaderDetector.reset();
@@ -72,6 +79,14 @@ public final class SlowLeaderMonitor implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             log.warn("could not transfer leadership: {}", e.getMessage());
         }
+    }
+
+    /** Lag is measured in time: a warm node applies 100 entries within milliseconds, and a fresh JVM on a busy machine may need seconds. */
+    private boolean sampleLagging() {
+        long appliedIndex = raft.appliedIndex();
+        boolean isLagging = appliedIndex < previousCommitIndex;
+        previousCommitIndex = appliedIndex + raft.entriesBehind();
+        return isLagging;
     }
 
     private static long uptimeMillis() {

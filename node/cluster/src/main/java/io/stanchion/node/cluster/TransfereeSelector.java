@@ -9,11 +9,14 @@ import java.util.Optional;
 /**
  * Chooses the next leader for a planned transfer. The follower with the longest log wins, because the transfer has to wait for missing
  * entries. Among followers whose logs are practically equal, the process that has run longest wins: a JVM that has just started is slow
- * until it has compiled its hot code, and all clients wait for the leader.
+ * until it has compiled its hot code, and all clients wait for the leader. A {@link NodeStats#lagging lagging} follower is the last resort.
  */
 public final class TransfereeSelector {
     /** Logs that differ by fewer entries count as equal: under load each follower is a few entries behind at times. */
     static final long LEVEL_ENTRIES = 100;
+
+    /** A follower that lacks more entries than this cannot take over leadership: publishing would stop while it catches up. */
+    static final long BEHIND_MAX = 1_000;
 
     /** After this time a process has reached its full speed. */
     static final long WARM_MILLIS = 120_000;
@@ -57,11 +60,19 @@ public final class TransfereeSelector {
         if (willing.isEmpty()) { // on an overloaded machine all followers may answer late; an attempt costs little
             willing = followers.stream().filter(Candidate::isLate).toList();
         }
-        return best(willing);
+        long longest = longestLog(willing);
+        List<Candidate> caughtUp = willing.stream()
+                .filter(candidate -> !candidate.stats.lagging() && longest - candidate.matchIndex <= BEHIND_MAX)
+                .toList();
+        return best(caughtUp.isEmpty() ? willing : caughtUp);
+    }
+
+    static long longestLog(List<Candidate> followers) {
+        return followers.stream().mapToLong(Candidate::matchIndex).max().orElse(0);
     }
 
     private static Optional<String> best(List<Candidate> willing) {
-        long best = willing.stream().mapToLong(Candidate::matchIndex).max().orElse(0);
+        long best = longestLog(willing);
         return willing.stream()
                 .filter(candidate -> best - candidate.matchIndex <= LEVEL_ENTRIES)
                 .max(Comparator.comparingLong(Candidate::warmth).thenComparingLong(Candidate::matchIndex))

@@ -64,7 +64,7 @@ class FollowerStatesTest {
                 .extracting(TransfereeSelector.Candidate::nodeId)
                 .containsExactly("c");
         FollowerStates onlyLate = FollowerStates.of(role(50, follower("b", 650)), SILENT_MAX, 7);
-        assertThat(onlyLate.candidates(id -> new NodeStats(5_000, 0, 0, false)))
+        assertThat(onlyLate.candidates(id -> new NodeStats(5_000, 0, 0, false, false)))
                 .allMatch(TransfereeSelector.Candidate::isLate);
         assertThat(onlyLate.candidates(id -> NodeStats.UNKNOWN))
                 .as("a node that is gone")

@@ -256,6 +256,33 @@ class RaftAdminIT extends RaftGroupTestBase {
     }
 
     @Test
+    void shouldNotTransferLeadershipToAMemberUntilItHasAppliedItsLog() throws Exception {
+        start(LogBudget.defaults(), "a", "b", "c");
+        openSession();
+        TestMember leader = awaitLeader();
+        TestMember slow = follower("");
+        RaftAdmin group = new RaftAdmin(leader.raft());
+        awaiting().until(() -> slow.raft().notReadyReason().isEmpty());
+        try (SlowLeaderMonitor monitor = new SlowLeaderMonitor(
+                slow.raft(),
+                new RaftAdmin(slow.raft()),
+                slow.machine(),
+                stats -> leader.peerStats.put(slow.id(), stats))) {
+            monitor.start(slow.raft()::hasCaughtUp);
+            synchronized (slow) { // blocks its apply thread in beforeWrite
+                publish(leader, "stored, but not applied");
+                awaiting().until(() -> leader.raft().statsOf(slow.id()).lagging());
+                assertThatThrownBy(() -> group.transfer(slow.id()))
+                        .isInstanceOf(RaftAdmin.TooSoonException.class)
+                        .hasMessageContaining("node " + slow.id() + " has not reported that it has applied its log");
+                assertThat(publish(leader, "at once")).isEqualTo(TestPublication.STORED);
+            }
+            awaiting().until(() -> !leader.raft().statsOf(slow.id()).lagging());
+            assertThat(group.transfer(slow.id())).isEqualTo(slow.id());
+        }
+    }
+
+    @Test
     void shouldHandLeadershipOverWhenTheLeaderIsToGo() throws Exception {
         start(LogBudget.defaults(), "a", "b", "c");
         openSession();

@@ -56,13 +56,14 @@ class SlowLeaderDetectorTest {
 
     @Test
     void shouldStayIfNobodyCanTakeOver() {
-        NodeStats fast = new NodeStats(60_000, FAST, 10, false);
+        NodeStats fast = new NodeStats(60_000, FAST, 10, false, false);
         assertNeverYields(
                 syncing(SLOW),
                 List.of(
                         new Candidate("b", 1_000, RaftNode.SILENT_MILLIS + 1, fast),
-                        new Candidate("c", 1_000, 5, new NodeStats(60_000, FAST, 10, true)),
-                        new Candidate("d", 1_000, 5, NodeStats.UNKNOWN)));
+                        new Candidate("c", 1_000, 5, new NodeStats(60_000, FAST, 10, true, false)),
+                        new Candidate("d", 1_000, 5, NodeStats.UNKNOWN),
+                        new Candidate("e", 1_000, 5, new NodeStats(60_000, FAST, 10, false, true))));
     }
 
     @Test
@@ -99,7 +100,7 @@ class SlowLeaderDetectorTest {
 
     @Test
     void shouldHandOverIfApplyingEntriesIsSlow() {
-        NodeStats own = new NodeStats(60_000, FAST, SlowLeaderDetector.APPLY_MICROS_MIN, false);
+        NodeStats own = new NodeStats(60_000, FAST, SlowLeaderDetector.APPLY_MICROS_MIN, false, false);
         Optional<SlowLeaderDetector.Decision> verdict = Optional.empty();
         for (int i = 0; i < SlowLeaderDetector.POLLS_MIN; i++) {
             verdict = look(own, List.of(follower("b", 1_000, FAST)));
@@ -132,10 +133,10 @@ class SlowLeaderDetectorTest {
     }
 
     private static NodeStats syncing(long micros) {
-        return new NodeStats(60_000, micros, 10, false);
+        return new NodeStats(60_000, micros, 10, false, false);
     }
 
     private static Candidate follower(String id, long matchIndex, long syncMicros) {
-        return new Candidate(id, matchIndex, 5, new NodeStats(60_000, syncMicros, 10, false));
+        return new Candidate(id, matchIndex, 5, new NodeStats(60_000, syncMicros, 10, false, false));
     }
 }

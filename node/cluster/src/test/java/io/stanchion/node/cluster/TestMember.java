@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +47,7 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
     /** Long enough that a busy machine causes no election. */
     static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(2_000, 4_000, 300);
 
+    private static final NodeStats CAUGHT_UP = new NodeStats(0, 0, 0, false, false);
     private static final long TOGETHER_SECONDS_MAX = 60;
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
@@ -56,6 +58,9 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
     final AtomicInteger removals = new AtomicInteger();
 
     final List<String> faults = new CopyOnWriteArrayList<>();
+
+    /** What other nodes have reported about themselves, by node ID. */
+    final Map<String, NodeStats> peerStats = new ConcurrentHashMap<>();
 
     /** What the others have told this node; as in a node, for as long as it runs. */
     private PeerWatermarks book;
@@ -107,7 +112,7 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
                 new StaleCheckpointGuard(this::pull, this, data, this),
                 () -> false,
                 () -> raft.takeSnapshot()));
-        raft = new RaftNode(settings, data, machine, other -> NodeStats.UNKNOWN, PeerTls.OFF);
+        raft = new RaftNode(settings, data, machine, other -> peerStats.getOrDefault(other, CAUGHT_UP), PeerTls.OFF);
         log = new BatchingProposer(id, data, BatchSettings.DEFAULTS, raft, System::nanoTime, this::onFault);
         running = true;
         group.put(id, this);

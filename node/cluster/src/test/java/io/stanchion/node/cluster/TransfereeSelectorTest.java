@@ -36,8 +36,17 @@ class TransfereeSelectorTest {
     }
 
     @Test
+    void shouldChooseALaggingOneOnlyIfNoOtherHasNearlyTheWholeLog() {
+        Candidate lagging = new Candidate("b", 2_000, 5, new NodeStats(HOUR, 0, 0, false, true));
+        assertThat(TransfereeSelector.choose(List.of(lagging, candidate("c", 1_000, 1_000))))
+                .contains("c");
+        assertThat(TransfereeSelector.choose(List.of(lagging, candidate("c", 999, HOUR))))
+                .contains("b");
+    }
+
+    @Test
     void shouldNotChooseASilentOne() {
-        NodeStats warm = new NodeStats(HOUR, 0, 0, false);
+        NodeStats warm = new NodeStats(HOUR, 0, 0, false, false);
         assertThat(TransfereeSelector.choose(List.of(
                         new Candidate("b", 2_000, RaftNode.SILENT_MILLIS + 1, warm), candidate("c", 1_000, 1_000))))
                 .contains("c");
@@ -45,7 +54,7 @@ class TransfereeSelectorTest {
 
     @Test
     void shouldChooseALateOneIfAllAreLate() {
-        NodeStats warm = new NodeStats(HOUR, 0, 0, false);
+        NodeStats warm = new NodeStats(HOUR, 0, 0, false, false);
         Candidate late = new Candidate("b", 1_000, TransfereeSelector.LATE_MILLIS, warm);
         Candidate dead = new Candidate("c", 2_000, TransfereeSelector.LATE_MILLIS + 1, warm);
         assertThat(TransfereeSelector.choose(List.of(late, dead))).contains("b");
@@ -54,7 +63,7 @@ class TransfereeSelectorTest {
 
     @Test
     void shouldNotChooseOneThatIsStoppingItself() {
-        NodeStats stopping = new NodeStats(HOUR, 0, 0, true);
+        NodeStats stopping = new NodeStats(HOUR, 0, 0, true, false);
         assertThat(TransfereeSelector.choose(
                         List.of(new Candidate("b", 2_000, 5, stopping), candidate("c", 1_000, 1_000))))
                 .contains("c");
@@ -69,7 +78,7 @@ class TransfereeSelectorTest {
 
     @Test
     void shouldKnowWhetherTheOthersCanStoreSomethingWithoutThisLeader() {
-        Candidate stopping = new Candidate("b", 1_000, 5, new NodeStats(HOUR, 0, 0, true));
+        Candidate stopping = new Candidate("b", 1_000, 5, new NodeStats(HOUR, 0, 0, true, false));
         Candidate dead = new Candidate("c", 1_000, TransfereeSelector.LATE_MILLIS + 1, NodeStats.UNKNOWN);
         Candidate staying = candidate("d", 1_000, HOUR);
         assertThat(TransfereeSelector.leavesMajority(List.of(staying, staying))).isTrue();
@@ -82,6 +91,6 @@ class TransfereeSelectorTest {
     }
 
     private static Candidate candidate(String id, long matchIndex, long uptimeMillis) {
-        return new Candidate(id, matchIndex, 5, new NodeStats(uptimeMillis, 0, 0, false));
+        return new Candidate(id, matchIndex, 5, new NodeStats(uptimeMillis, 0, 0, false, false));
     }
 }

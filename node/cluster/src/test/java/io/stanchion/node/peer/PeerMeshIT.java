@@ -208,7 +208,7 @@ class PeerMeshIT {
 
     @Test
     void shouldTellThePeersHowANodeFares() {
-        NodeStats stats = new NodeStats(60_000, 1_500, 40, true);
+        NodeStats stats = new NodeStats(60_000, 1_500, 40, true, true);
         assertThat(b.mesh.stats("a")).isEqualTo(NodeStats.UNKNOWN);
 
         a.mesh.send(stats);

@@ -15,7 +15,7 @@ import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
@@ -312,19 +312,20 @@ final class ExternalStanFrontend implements StanFrontend {
 
     /** Transfers leadership to a node that is connected to the NATS server. If there is none, this node stays the leader. */
     private void transferLeadership() {
-        Optional<GroupMember> transferee = raft.members().stream()
+        List<String> ready = raft.members().stream()
                 .filter(member -> !member.nodeId().equals(config.cluster().nodeId()))
                 .filter(this::isReady)
-                .findFirst();
-        if (transferee.isEmpty()) {
+                .map(GroupMember::nodeId)
+                .toList();
+        if (ready.isEmpty()) {
             log.warn("STREAM: leading without a connection to NATS, and no other node has one; staying the leader");
             return;
         }
         log.warn("STREAM: leading without a connection to NATS, transferring leadership");
         try {
-            group.transfer(transferee.get().nodeId());
+            group.transferAmong(ready::contains);
         } catch (IOException e) {
-            log.warn("could not transfer leadership to={}: {}", transferee.get().nodeId(), e.getMessage());
+            log.warn("could not transfer leadership to one of {}: {}", ready, e.getMessage());
         }
     }
 

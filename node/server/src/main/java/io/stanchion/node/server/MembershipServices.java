@@ -225,7 +225,7 @@ final class MembershipServices {
                 replica.group(),
                 watermarks,
                 replica.log()::refusePublishes);
-        latencyMonitor.start();
+        latencyMonitor.start(() -> healthCheck.outdatedReason().isEmpty());
         disk.start(replica.raft()::takeSnapshot);
         everySecond(
                 "watching the replica",
