@@ -9,7 +9,8 @@ import java.time.Duration;
 
 /** Transfers leadership. An election changes the term and the vote on all disks. */
 final class Elections {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    /** On saturated cores, a rebuilt node may lag for more than a minute, and gets no leadership meanwhile. */
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private Elections() {}
 
