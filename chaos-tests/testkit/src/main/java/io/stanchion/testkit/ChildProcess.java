@@ -40,7 +40,12 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Returns the output as soon as it contains that text. Fails the test if the process exits without printing it. */
     public String awaitOutput(String expected) throws IOException {
-        await(expected).until(this::output, soFar -> soFar.contains(expected) || !process.isAlive());
+        return awaitOutput(expected, Timeouts.TIMEOUT);
+    }
+
+    /** As {@link #awaitOutput(String)}, with another timeout. */
+    public String awaitOutput(String expected, Duration timeout) throws IOException {
+        await(expected).atMost(timeout).until(this::output, soFar -> soFar.contains(expected) || !process.isAlive());
         String text = output();
         assertTrue(text.contains(expected), text);
         return text;

@@ -25,6 +25,7 @@ import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,6 +41,9 @@ class SqlLargeMessagesIT {
     private static final String KEY = "a key";
     private static final int LARGEST = (64 << 20) - 200;
     private static final List<Integer> SIZES = List.of(10, LARGEST, LARGEST, 10, (1 << 20) + 1);
+
+    /** A fresh JVM competes for the cores with the clusters of three other test classes. */
+    private static final Duration PROCESS_TIMEOUT = TIMEOUT.multipliedBy(3);
 
     private final int port = LoopbackPorts.free(1);
 
@@ -59,18 +63,18 @@ class SqlLargeMessagesIT {
 
             List<String> published;
             try (ChildProcess server = start("2g", "-c", first)) {
-                server.awaitOutput(READY);
+                server.awaitOutput(READY, PROCESS_TIMEOUT);
                 published = publish();
                 assertThat(store.count("Messages")).isEqualTo(SIZES.size());
             }
             Directories.delete(directory.resolve("first"));
             try (ChildProcess server = start("2g", "-c", first)) {
-                assertThat(server.awaitOutput(READY)).contains("sql: loading");
+                assertThat(server.awaitOutput(READY, PROCESS_TIMEOUT)).contains("sql: loading");
                 awaitOperatorPort(first);
                 run(0, "1g", "export", "-c", first, "--sql", exported.source(), "--create-tables");
             }
             try (ChildProcess server = start("512m", "-c", second)) {
-                server.awaitOutput(READY);
+                server.awaitOutput(READY, PROCESS_TIMEOUT);
                 awaitOperatorPort(second);
                 assertThat(run(1, "512m", "import", "--sql", exported.source(), "--check"))
                         .contains("message 2 of channel orders", "set STANCHION_HEAP");
@@ -107,7 +111,7 @@ class SqlLargeMessagesIT {
 
     private String run(int status, String heap, String... arguments) throws IOException, InterruptedException {
         try (ChildProcess command = start(heap, arguments)) {
-            return command.awaitExit(status, TIMEOUT.multipliedBy(3));
+            return command.awaitExit(status, PROCESS_TIMEOUT);
         }
     }
 
