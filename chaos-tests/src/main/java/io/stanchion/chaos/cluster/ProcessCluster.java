@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -241,6 +242,23 @@ public final class ProcessCluster implements AutoCloseable {
             throw new ClusterException("stanchion cluster " + String.join(" ", command) + ": " + text);
         }
         return text;
+    }
+
+    /**
+     * Returns whether the node has become the leader, or was it already. The cluster refuses while the node is catching up.
+     *
+     * @param onRefusal receives the reason
+     */
+    public boolean tryTransferLeadership(NodeProcess transferee, Consumer<String> onRefusal) {
+        try {
+            if (!transferee.monitor().isLeader()) {
+                runAdminCommand(transferee, "transfer", transferee.id());
+            }
+            return true;
+        } catch (ClusterException e) {
+            onRefusal.accept(String.valueOf(e.getMessage()));
+            return false;
+        }
     }
 
     /** The links between the nodes; only in a cluster that was made with networks of its own. */

@@ -1,7 +1,6 @@
 package io.stanchion.chaos.nemesis;
 
 import io.stanchion.chaos.cluster.Await;
-import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.FaultLog;
@@ -24,30 +23,23 @@ final class Elections {
 
     private static boolean tryOne(NodeProcess node, ProcessCluster cluster, FaultLog faults) {
         NodeProcess leader = cluster.awaitLeader(LIMIT);
-        String transferee = cluster.followersOf(leader).stream()
+        NodeProcess transferee = cluster.followersOf(leader).stream()
                 .filter(candidate -> candidate != node)
-                .map(NodeProcess::id)
                 .findFirst()
                 .orElseThrow();
-        return tryTransfer(leader, transferee, cluster, faults);
+        return tryTransfer(transferee, cluster, faults);
     }
 
     /** Retries while the node is catching up. */
     static void transferTo(NodeProcess node, ProcessCluster cluster, FaultLog faults) {
-        Await.until(
-                node.id() + " did not become leader",
-                LIMIT,
-                () -> tryTransfer(cluster.awaitLeader(LIMIT), node.id(), cluster, faults));
+        Await.until(node.id() + " did not become leader", LIMIT, () -> tryTransfer(node, cluster, faults));
     }
 
-    private static boolean tryTransfer(NodeProcess leader, String transferee, ProcessCluster cluster, FaultLog faults) {
-        try {
-            cluster.runAdminCommand(leader, "transfer", transferee);
-            faults.record(leader.id() + " transferred leadership to " + transferee);
-            return true;
-        } catch (ClusterException e) {
-            faults.record(leader.id() + " keeps leadership: " + e.getMessage());
-            return false;
+    private static boolean tryTransfer(NodeProcess transferee, ProcessCluster cluster, FaultLog faults) {
+        boolean leads = cluster.tryTransferLeadership(transferee, faults::record);
+        if (leads) {
+            faults.record(transferee.id() + " leads");
         }
+        return leads;
     }
 }

@@ -3,7 +3,6 @@ package io.stanchion.chaos.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.Directories;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
@@ -61,9 +60,7 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
                 .mapToLong(each -> each.monitor().equalIndex())
                 .max()
                 .orElseThrow();
-        waitFor("leadership of " + node.id())
-                .ignoreException(ClusterException.class) // a transfer is refused until the node has caught up
-                .until(() -> tryLead(node));
+        waitFor("leadership of " + node.id()).until(() -> tryLead(node));
         faults.record(node.id() + " has led with " + build.name());
         waitFor("equal replicas")
                 .until(() ->
@@ -71,8 +68,8 @@ record Operator(ProcessCluster cluster, FaultLog faults) {
     }
 
     private boolean tryLead(NodeProcess node) {
-        if (!node.monitor().isLeader()) {
-            cluster.runAdminCommand(node, "transfer", node.id());
+        if (!cluster.tryTransferLeadership(node, faults::record)) {
+            return false;
         }
         awaitPublishes();
         return node.monitor().isLeader();

@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Three running nodes, the clients that load them, and the errors of those clients. Node 0 was the leader at the start. Thread-safe.
@@ -102,19 +101,6 @@ public final class LoadCluster implements AutoCloseable {
         clients.add(client);
         client.start();
         return client;
-    }
-
-    /** Returns whether the node leads now. */
-    public boolean tryTransferLeadership(NodeProcess node, Consumer<String> onRefusal) {
-        try {
-            if (!node.monitor().isLeader()) {
-                processes.runAdminCommand(node, "transfer", node.id());
-            }
-            return true;
-        } catch (ClusterException e) {
-            onRefusal.accept(String.valueOf(e.getMessage()));
-            return false;
-        }
     }
 
     /** Samples all nodes, in the order of their names. */

@@ -185,7 +185,7 @@ final class SizingRun {
             fail("the nodes differ, or one is not ready: " + cluster.sample());
         }
         // Deliveries come from the database of the leader, so the final read checks the rebuilt node only if it leads.
-        if (!await(SETTLE_LIMIT, () -> cluster.tryTransferLeadership(rebuilt, this::print))) {
+        if (!await(SETTLE_LIMIT, () -> cluster.processes().tryTransferLeadership(rebuilt, this::print))) {
             fail("node " + rebuilt.id() + " did not become the leader, so its messages are not checked");
         }
         String leader = cluster.processes().awaitLeader(SETTLE_LIMIT).id();

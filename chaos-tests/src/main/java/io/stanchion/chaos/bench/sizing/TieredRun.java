@@ -129,7 +129,8 @@ final class TieredRun {
         report(
                 "rebuild of a follower, s",
                 await("the rebuild", node.monitor()::isReady, () -> NodeSampler.diskBytes(node.dataDirectory())));
-        cluster.awaitSetUp("node " + node.id() + " to lead", () -> cluster.tryTransferLeadership(node, onStep));
+        cluster.awaitSetUp(
+                "node " + node.id() + " to lead", () -> cluster.processes().tryTransferLeadership(node, onStep));
         processes.awaitReady(STALL_LIMIT);
         return node;
     }
