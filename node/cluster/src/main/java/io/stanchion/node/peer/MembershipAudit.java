@@ -9,7 +9,9 @@ final class MembershipAudit {
     private MembershipAudit() {}
 
     static void note(String who, ChangeRequest request, ChangeReply reply) {
-        if (reply.getTooSoon() || reply.getNotLeader() || (reply.getNodeNotStarted() && request.getWaitsForNode())) {
+        if (reply.getNotLeader()
+                || (reply.getTooSoon() && !request.getLastAttempt())
+                || (reply.getNodeNotStarted() && request.getWaitsForNode())) {
             return; // the command asks again, and the leader that decides writes the line
         }
         String result = reply.getError().isEmpty() ? reply.getDone() : "failed: " + reply.getError();

@@ -61,16 +61,20 @@ public final class MembershipChangeCall {
         while (true) {
             long began = System.nanoTime();
             boolean waitsForNode = Duration.ofNanos(began - firstBegan).compareTo(startTimeout) < 0;
+            boolean isLastAttempt = began - end > 0;
             try {
                 ChangeReply reply = calls.change(
                         asked.host(),
                         asked.port(),
-                        request.toBuilder().setWaitsForNode(waitsForNode).build());
+                        request.toBuilder()
+                                .setWaitsForNode(waitsForNode)
+                                .setLastAttempt(isLastAttempt)
+                                .build());
                 if (reply.getNotLeader()) {
                     goOn(began, new IOException("the cluster has no leader now; nothing was changed"));
                     asked = reply.getLeader().getPeerPort() > 0 ? address(reply.getLeader()) : nextAddress();
-                } else if (reply.getTooSoon()) {
-                    goOn(began, new IOException(reply.getError()));
+                } else if (reply.getTooSoon() && !isLastAttempt) {
+                    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
                 } else if (reply.getNodeNotStarted()) {
                     if (!waitsForNode) {
                         throw notStarted(reply);

@@ -133,6 +133,20 @@ class ClusterCommandIT {
     }
 
     @Test
+    void shouldGiveUpOnALaggingTransfereeAndAuditOnlyTheLastAttempt() {
+        a.onChange = request ->
+                ChangeReply.newBuilder().setTooSoon(true).setError("b lags").build();
+        try (AuditLines audit = new AuditLines()) {
+            assertThat(command("transfer", "b")).isEqualTo(1);
+
+            assertThat(audit.lines())
+                    .filteredOn(line -> line.endsWith("failed: b lags"))
+                    .hasSize(1);
+        }
+        assertThat(err.toString()).contains("b lags");
+    }
+
+    @Test
     void shouldWaitForANewNodeAcrossAChangeOfTheLeaderAndPrintEachReasonOnce() {
         AtomicInteger asked = new AtomicInteger();
         a.onChange = request -> switch (asked.incrementAndGet()) {
