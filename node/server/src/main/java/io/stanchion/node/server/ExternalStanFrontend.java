@@ -314,6 +314,7 @@ final class ExternalStanFrontend implements StanFrontend {
     private void transferLeadership() {
         List<String> ready = raft.members().stream()
                 .filter(member -> !member.nodeId().equals(config.cluster().nodeId()))
+                .filter(member -> !group.isSilent(member.nodeId())) // asking it would take the whole timeout
                 .filter(this::isReady)
                 .map(GroupMember::nodeId)
                 .toList();
