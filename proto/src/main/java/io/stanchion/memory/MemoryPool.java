@@ -36,6 +36,7 @@ public enum MemoryPool {
     UNCOMMITTED_ACKS(megabytes(16), Scope.NODE, Level.PEAK),
     HTTP_RESPONSES(megabytes(32), Scope.MONITORING, Level.PEAK),
     FAN_OUT(megabytes(8), Scope.EACH_ACCOUNT, Level.PEAK),
+    RECENT_SESSIONS(megabytes(1), Scope.EACH_ACCOUNT, Level.PEAK),
     FURTHER_PENDING_REPLIES(PENDING_REPLIES.size, Scope.EACH_FURTHER_SERVICE, Level.PEAK),
     FENCED_REFUSALS(megabytes(8), Scope.EACH_SERVICE_WITH_LINKS, Level.PEAK),
     UNAPPLIED_ENTRIES(megabytes(40), Scope.CLUSTER, Level.PEAK),

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import java.util.Iterator;
@@ -15,9 +16,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Suppose that a client has just opened session 9, and a lagging follower still shows its session 7. A subscribe or close that names
  * session 7 would be refused if a failover delayed it.
  */
-final class RecentSessions implements SessionView {
-    /** For one account; less than 1 MB with the longest names. Beyond that, the oldest are left to the replica. */
-    static final int SESSIONS_MAX = 1_024;
+public final class RecentSessions implements SessionView {
+    /** An estimate for the longest names. */
+    private static final int SESSION_BYTES = 1_024;
+
+    /** For one account. Beyond that, the oldest are left to the replica. */
+    static final int SESSIONS_MAX = MemoryPool.RECENT_SESSIONS.fixedBytes() / SESSION_BYTES;
 
     private final SessionView replica;
 
@@ -26,8 +30,12 @@ final class RecentSessions implements SessionView {
 
     private record Session(long number, String heartbeatInbox) {}
 
-    RecentSessions(SessionView replica) {
-        this.replica = replica;
+    /**
+     * @param account whose sessions this view has; empty for the home account
+     * @param replica the sessions of all accounts
+     */
+    public RecentSessions(String account, SessionView replica) {
+        this.replica = new AccountSessions(account, replica);
     }
 
     /** @param number from the leader's reply; 0 below feature level 15, which has no effect */

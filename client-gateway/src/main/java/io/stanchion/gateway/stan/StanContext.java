@@ -34,25 +34,19 @@ public record StanContext(
                 bus, requests, timers, other, acks, sessions, names, deadLetters, exposed, allNodesConnected, memory);
     }
 
-    /** A copy with another view of the sessions. */
-    StanContext with(SessionView other) {
-        return new StanContext(
-                bus, requests, timers, log, acks, other, names, deadLetters, exposed, allNodesConnected, memory);
-    }
-
     /**
      * A copy for the service of one account, which sees only that account's state.
      *
      * @param account empty for the home account
      */
-    StanContext in(String account) {
+    StanContext in(String account, SessionView sessionsOfAccount) {
         return new StanContext(
                 bus,
                 requests,
                 timers,
                 new AccountScopedLog(account, log),
                 acks,
-                new AccountSessions(account, sessions),
+                sessionsOfAccount,
                 names,
                 deadLetters,
                 exposed,

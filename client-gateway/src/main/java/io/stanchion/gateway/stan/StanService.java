@@ -45,13 +45,21 @@ public final class StanService implements AutoCloseable {
 
     /** The only service with its cluster ID. */
     public StanService(StanSubjects subjects, StanContext all, StanCounters counters) {
-        this(subjects, all, counters, new AllChannelsFilter(subjects, all.bus()));
+        this(
+                subjects,
+                all,
+                counters,
+                new AllChannelsFilter(subjects, all.bus()),
+                new RecentSessions(subjects.account(), all.sessions()));
     }
 
-    public StanService(StanSubjects subjects, StanContext all, StanCounters counters, ChannelOwnershipFilter owner) {
-        StanContext ofAccount = all.in(subjects.account());
-        RecentSessions sessions = new RecentSessions(ofAccount.sessions());
-        StanContext context = ofAccount.with(sessions);
+    public StanService(
+            StanSubjects subjects,
+            StanContext all,
+            StanCounters counters,
+            ChannelOwnershipFilter owner,
+            RecentSessions sessions) {
+        StanContext context = all.in(subjects.account(), sessions);
         this.subjects = subjects;
         this.owner = owner;
         this.bus = context.bus();

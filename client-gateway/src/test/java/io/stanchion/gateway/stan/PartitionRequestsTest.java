@@ -207,6 +207,31 @@ class PartitionRequestsTest {
     }
 
     @Test
+    void shouldAddASubscriptionToASessionThatTheReplicaHasNotAppliedYet() {
+        register("shop", "_INBOX.former");
+        connect("shop");
+        fixture.log.answer(ReplyProto.newBuilder().setOpenedSession(9).build());
+        answer("_INBOX.shop", new byte[0]);
+
+        subscribe("shop", "a.1");
+        passTime();
+
+        assertThat(fixture.log.last().getSubscribe().getSession()).isEqualTo(9);
+    }
+
+    @Test
+    void shouldFindTheSessionOfAConnectionIdWithASlash() {
+        ByteString connId = ByteString.copyFromUtf8("a/b");
+        fixture.sessions.put(AccountScopedLog.fullConnId("", connId), SessionView.Health.HEALTHY);
+
+        fixture.ask(
+                "_STAN.pub.test-cluster.a.1",
+                message("known", "a.1").setConnId(connId).build());
+
+        assertThat(fixture.log.publications).hasSize(1);
+    }
+
+    @Test
     void shouldLimitTheBytesThatWaitForASession() throws Exception {
         PubMsg large = message("new", "a.1")
                 .setData(ByteString.copyFrom(new byte[500_000]))

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.gateway.stan.ChannelOwnershipFilter;
+import io.stanchion.gateway.stan.RecentSessions;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanService;
@@ -51,13 +52,15 @@ public final class Partition {
         });
     }
 
-    /** Creates a streaming service for the channels of this partition. */
+    /** Creates a streaming service for the channels of this partition, which are all in the home account. */
     public StanService newService(StanSubjects subjects, StanContext context, StanCounters counters) {
         PartitionSessionSync lookup =
                 new PartitionSessionSync(subjects, context.bus(), context.requests(), sessions, isPersistent);
         HeldRequests held = new HeldRequests(context.timers());
-        SessionAwaitingLog gate = new SessionAwaitingLog(context, sessions, lookup, held);
-        return new StanService(subjects, context.with(gate), counters, new Owner(subjects, context, lookup, held));
+        RecentSessions view = new RecentSessions(subjects.account(), context.sessions());
+        SessionAwaitingLog gate = new SessionAwaitingLog(context, view, sessions, lookup, held);
+        return new StanService(
+                subjects, context.with(gate), counters, new Owner(subjects, context, lookup, held), view);
     }
 
     private void withLock(Runnable task) {

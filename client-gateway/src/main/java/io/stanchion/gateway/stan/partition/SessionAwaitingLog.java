@@ -42,7 +42,13 @@ final class SessionAwaitingLog implements ReplicatedLog {
 
     private final ReplicatedLog log;
     private final RequestClient requests;
+
+    /** Takes connection IDs as the log has them, that is, qualified. */
+    private final SessionView replica;
+
+    /** Also has the sessions that this node has just opened. */
     private final SessionView view;
+
     private final SessionDirectory sessions;
     private final PartitionSessionSync lookup;
     private final SessionWaiters waits;
@@ -60,10 +66,16 @@ final class SessionAwaitingLog implements ReplicatedLog {
                 }
             }));
 
-    SessionAwaitingLog(StanContext context, SessionDirectory sessions, PartitionSessionSync lookup, HeldRequests held) {
+    SessionAwaitingLog(
+            StanContext context,
+            SessionView view,
+            SessionDirectory sessions,
+            PartitionSessionSync lookup,
+            HeldRequests held) {
         this.log = context.log();
         this.requests = context.requests();
-        this.view = context.sessions();
+        this.replica = context.sessions();
+        this.view = view;
         this.sessions = sessions;
         this.lookup = lookup;
         this.waits = new SessionWaiters(lookup, context.timers());
@@ -86,7 +98,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
     }
 
     private boolean isRegistered(ByteString connId) {
-        return view.health(connId, Login.ANONYMOUS) != SessionView.Health.UNKNOWN;
+        return replica.health(connId, Login.ANONYMOUS) != SessionView.Health.UNKNOWN;
     }
 
     @Override
