@@ -1,6 +1,11 @@
 package io.stanchion.raftsm.tier;
 
+import static java.util.Comparator.comparing;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.command.Offload;
 import io.stanchion.raftsm.model.Tiers;
@@ -11,23 +16,33 @@ import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Moves old messages to object storage, for one term. It keeps no position: each pass begins at the applied state. Owned by one thread. */
+/**
+ * Moves old messages to object storage, for one term. Each pass begins at the applied state. Accounts are served round-robin, and so are the
+ * channels of an account, even across a failed upload. Owned by one thread.
+ */
 public final class Offloader {
     /** How many objects are uploaded at once. */
     static final int UPLOADS_MAX = 6;
 
     /**
-     * After about this many objects, the next channel has its turn. A pass ends by waiting for all its uploads, so a turn must be much longer than
-     * {@link #UPLOADS_MAX} to keep them busy.
+     * The most that a channel moves at a time. The turn of an account ends with the channel that brings its sum to this many full objects. A pass
+     * may be one turn, and ends by waiting for all its uploads, so this must be much more than {@link #UPLOADS_MAX} to keep them busy.
      */
     private static final int TURN_OBJECTS = 64;
+
+    /** A turn also ends after this many channels, because small objects take time too. */
+    private static final int TURN_CHANNELS = 1_024;
 
     private static final int CHANNELS_PER_QUERY = 256;
 
@@ -38,6 +53,11 @@ public final class Offloader {
     private final TierReader store;
     private final long term;
     private final ObjectUploads uploads;
+
+    /** By account, the ID of the channel that was served last. */
+    private final Map<String, Long> lastChannels = new HashMap<>();
+
+    private String lastAccount = QualifiedName.HOME;
 
     /** By channel ID, the time before which the age of its messages needs no check. */
     private Map<Long, Long> nextAgeChecks = Map.of();
@@ -51,7 +71,11 @@ public final class Offloader {
         }
     }
 
-    private record Candidate(Tiers.LocalPart part, TierPolicy.Local limits) {}
+    private record Candidate(Tiers.LocalPart part, TierPolicy.Local limits) {
+        String account() {
+            return QualifiedName.accountOf(part.name());
+        }
+    }
 
     /** @param uploaders starts each blocking upload at once */
     public Offloader(TierContext context, TierReader store, long term, Executor uploaders) {
@@ -66,27 +90,20 @@ public final class Offloader {
     }
 
     /**
-     * Gives each channel and stream a turn, and blocks meanwhile. Returns whether there is a backlog, so that the next pass should follow at
+     * Gives each account a turn, and blocks meanwhile. Returns whether there is a backlog, so that the next pass should follow at
      * once. Otherwise the caller pauses: a channel at its limit would write an object for every few messages.
      */
     public boolean runPass() throws IOException, InterruptedException {
-        Map<Long, Long> ageChecks = new HashMap<>();
         try {
             List<Candidate> candidates = candidates();
             long shareBytes = shareBytes(candidates);
+            Map<Long, Long> ageChecks = ageChecksOf(candidates);
+            Map<String, List<Candidate>> byAccount =
+                    candidates.stream().collect(groupingBy(Candidate::account, TreeMap::new, toList()));
+            lastChannels.keySet().retainAll(byAccount.keySet());
             boolean hasBacklog = false;
-            for (Candidate each : candidates) {
-                long id = each.part.channelId();
-                if (each.part.bytes() > 0) {
-                    long bytes = each.limits.bytes();
-                    hasBacklog |= takeTurn(
-                            each.part,
-                            new TierPolicy.Local(
-                                    each.limits.ageNanos(), sharesTotal(each) ? Math.min(bytes, shareBytes) : bytes),
-                            ageChecks);
-                } else if (nextAgeChecks.containsKey(id)) {
-                    ageChecks.put(id, nextAgeChecks.get(id));
-                }
+            for (String account : rotated(byAccount.keySet(), each -> each.compareTo(lastAccount) <= 0)) {
+                hasBacklog |= takeTurn(account, byAccount.getOrDefault(account, List.of()), shareBytes, ageChecks);
             }
             boolean hasMoved = uploads.finish();
             nextAgeChecks = ageChecks;
@@ -94,6 +111,18 @@ public final class Offloader {
         } finally {
             uploads.cancel();
         }
+    }
+
+    /** A copy, so that a failed pass postpones no check. */
+    private Map<Long, Long> ageChecksOf(List<Candidate> candidates) {
+        Map<Long, Long> copy = new HashMap<>();
+        candidates.forEach(each -> copy.computeIfAbsent(each.part.channelId(), nextAgeChecks::get));
+        return copy;
+    }
+
+    /** Moves those that were served to the end, and otherwise keeps the order. */
+    private static <T> List<T> rotated(Collection<T> all, Predicate<T> wasServed) {
+        return all.stream().sorted(comparing(wasServed::test)).toList();
     }
 
     private List<Candidate> candidates() {
@@ -139,33 +168,67 @@ public final class Offloader {
     }
 
     /** Returns whether the turn was used up, so that more may be due. */
-    private boolean takeTurn(Tiers.LocalPart part, TierPolicy.Local limits, Map<Long, Long> ageChecks)
+    private boolean takeTurn(String account, List<Candidate> channels, long shareBytes, Map<Long, Long> ageChecks)
             throws IOException, InterruptedException {
-        TierPolicy policy = context.policy();
-        long id = part.channelId();
-        long untilNanos = limits.ageNanos() == 0 ? Long.MIN_VALUE : checkAge(id, limits.ageNanos(), ageChecks);
-        long bytesMin = 0;
-        if (limits.bytes() > 0 && part.bytes() > limits.bytes()) {
-            long objects = (part.bytes() - limits.bytes()) / policy.objectBytes() + 1;
-            bytesMin = Math.min(objects * policy.objectBytes(), part.bytes() - limits.bytes() / 2);
-        }
-        if (bytesMin > 0 || untilNanos != Long.MIN_VALUE) {
-            Goal goal = new Goal(
-                    bytesMin, untilNanos, (long) TURN_OBJECTS * policy.objectBytes(), part.messageOverheadBytes());
-            if (move(id, goal) >= goal.bytesMax) {
+        long lastId = lastChannels.getOrDefault(account, 0L);
+        long leftBytes = turnBytes();
+        for (Candidate each : rotated(channels, channel -> channel.part.channelId() <= lastId)) {
+            Goal goal = goalOf(each, shareBytes, ageChecks);
+            if (goal == null) {
+                continue;
+            }
+            long id = each.part.channelId();
+            lastAccount = account;
+            lastChannels.put(account, id);
+            long movedBytes = move(id, goal);
+            if (movedBytes >= goal.bytesMax) {
                 ageChecks.remove(id);
+            }
+            leftBytes -= Math.max(movedBytes, turnBytes() / TURN_CHANNELS);
+            if (leftBytes <= 0) {
                 return true;
             }
         }
         return false;
     }
 
+    private long turnBytes() {
+        return (long) TURN_OBJECTS * context.policy().objectBytes();
+    }
+
+    /** Null if nothing is due. */
+    private @Nullable Goal goalOf(Candidate candidate, long shareBytes, Map<Long, Long> ageChecks) {
+        Tiers.LocalPart part = candidate.part;
+        if (part.bytes() == 0) {
+            return null;
+        }
+        TierPolicy.Local limits = candidate.limits;
+        long id = part.channelId();
+        long untilNanos = limits.ageNanos() == 0 ? Long.MIN_VALUE : checkAge(id, limits.ageNanos(), ageChecks);
+        long limitBytes = sharesTotal(candidate) ? Math.min(limits.bytes(), shareBytes) : limits.bytes();
+        long bytesMin = limitBytes > 0 && part.bytes() > limitBytes ? excessBytes(id, limitBytes) : 0;
+        return bytesMin > 0 || untilNanos != Long.MIN_VALUE
+                ? new Goal(bytesMin, untilNanos, turnBytes(), part.messageOverheadBytes())
+                : null;
+    }
+
+    /** Rounded up to whole objects, as long as half of the limit stays. Reads the size again: the channel may have been purged during the pass. */
+    private long excessBytes(long channelId, long limitBytes) {
+        long bytes = store.query(tiers -> tiers.localPartsAfter(channelId - 1, 1)).stream()
+                .filter(part -> part.channelId() == channelId)
+                .mapToLong(Tiers.LocalPart::bytes)
+                .sum();
+        if (bytes <= limitBytes) {
+            return 0;
+        }
+        long objectBytes = context.policy().objectBytes();
+        return Math.min(((bytes - limitBytes) / objectBytes + 1) * objectBytes, bytes - limitBytes / 2);
+    }
+
     /** Returns the time up to which messages move now; {@code Long.MIN_VALUE} if none is due. Notes the time of the next check. */
     private long checkAge(long channelId, long ageNanos, Map<Long, Long> ageChecks) {
         long now = context.clockNanos().getAsLong();
-        long nextCheck = nextAgeChecks.getOrDefault(channelId, now);
-        if (nextCheck > now) {
-            ageChecks.put(channelId, nextCheck);
+        if (ageChecks.getOrDefault(channelId, now) > now) {
             return Long.MIN_VALUE;
         }
         long gatherNanos = Math.min(ageNanos, GATHER_NANOS_MAX);

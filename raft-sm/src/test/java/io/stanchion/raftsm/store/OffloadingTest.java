@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,61 @@ class OffloadingTest {
         assertThat(cluster.summary().localBytes()).isBetween(16L << 10, 64L << 10);
         assertThat(cluster.leader().state().channel(CHANNEL).messages().offloadedLast())
                 .isZero();
+    }
+
+    @Test
+    void shouldGiveAnAccountOneTurnHoweverManyOfItsChannelsHaveABacklog() throws Exception {
+        open(0, 1);
+        publish("BULK/first", 5, 16 * Tiering.OBJECT_BYTES);
+        publish("BULK/second", 5, 16 * Tiering.OBJECT_BYTES);
+        publish("SHOP/orders", 1, 100);
+
+        assertThat(cluster.runPass()).isTrue();
+        assertThat(offloadedLast("BULK/first", "BULK/second", "SHOP/orders")).containsExactly(4L, 0L, 1L);
+
+        assertThat(cluster.runPass()).isTrue();
+        assertThat(offloadedLast("BULK/first", "BULK/second")).containsExactly(4L, 4L);
+
+        assertThat(cluster.runPass()).isFalse();
+        assertThat(cluster.summary().localBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BULK/second", "SHOP/orders"})
+    void shouldBeginWithTheNextChannelAfterAFailedUpload(String next) throws Exception {
+        open(0, 1);
+        publish("BULK/first", 10, Tiering.OBJECT_BYTES);
+        publish(next, 1, 100);
+        cluster.returnsWrongBytes = true;
+        assertThatThrownBy(cluster::runPass).isInstanceOf(IOException.class);
+
+        cluster.beforeStep = () -> cluster.returnsWrongBytes = cluster.summary().offloadedBytes() > 0;
+        assertThatThrownBy(cluster::runPass).isInstanceOf(IOException.class);
+
+        assertThat(offloadedLast(next)).containsExactly(1L);
+    }
+
+    @Test
+    void shouldKeepTheNewMessagesOfAChannelThatIsPurgedDuringThePass() throws Exception {
+        open(0, 64 << 10);
+        publish("first", 5, Tiering.OBJECT_BYTES);
+        publish(5, Tiering.OBJECT_BYTES);
+        cluster.beforeStep = () -> {
+            cluster.beforeStep = () -> {};
+            cluster.apply(Tiering.purge(CHANNEL, 5));
+            publish(1, 100);
+        };
+
+        cluster.offload();
+
+        assertThat(cluster.leader().state().channel(CHANNEL).messages().localBytes())
+                .isBetween(100L, 200L);
+    }
+
+    private List<Long> offloadedLast(String... channels) {
+        return Stream.of(channels)
+                .map(name -> cluster.leader().state().channel(name).messages().offloadedLast())
+                .toList();
     }
 
     @Test
@@ -241,10 +297,14 @@ class OffloadingTest {
     }
 
     private void publish(int runs, int bytes) {
+        publish(CHANNEL, runs, bytes);
+    }
+
+    private void publish(String channel, int runs, int bytes) {
         for (int i = 0; i < runs; i++) {
             ByteString record =
                     MsgProto.newBuilder().setData(data(bytes)).build().toByteString();
-            cluster.apply(Tiering.append(CHANNEL, List.of(record)).build());
+            cluster.apply(Tiering.append(channel, List.of(record)).build());
         }
     }
 

@@ -124,8 +124,12 @@ final class Tiering implements AutoCloseable {
     void offload() throws IOException, InterruptedException {
         boolean hasBacklog = true;
         while (hasBacklog) {
-            hasBacklog = offloader.runPass();
+            hasBacklog = runPass();
         }
+    }
+
+    boolean runPass() throws IOException, InterruptedException {
+        return offloader.runPass();
     }
 
     TierMetrics.Inventory collect() throws IOException, InterruptedException {
