@@ -70,7 +70,7 @@ public final class GatewayContext {
     private final Set<EvictableSocket> sockets = ConcurrentHashMap.newKeySet();
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
-    private volatile Predicate<String> isExempt = account -> false;
+    private volatile Predicate<String> isPaused;
     private volatile ClientMemoryQuota allowance;
     private volatile @Nullable MqttService mqtt;
     private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
@@ -101,6 +101,7 @@ public final class GatewayContext {
         this.largeMessages = new LargeMessageMemory(plan, MemoryPool.LARGE_FROM_CLIENTS);
         this.metrics = new GatewayMetrics(connections::size, largeMessages);
         this.saturated = saturated;
+        this.isPaused = account -> saturated.getAsBoolean();
         this.interestComplete = interestComplete;
         this.nanoTime = nanoTime;
     }
@@ -255,7 +256,7 @@ public final class GatewayContext {
         return bounds.connectionsMax;
     }
 
-    /** Resumes reading from the clients that were paused because the streaming service was saturated. */
+    /** Lets the paused publishers try again, with a new allowance unless the streaming service is saturated. */
     public void resumePublishers() {
         if (!saturated.getAsBoolean()) {
             allowance = ClientMemoryQuota.forRequestsDuringSaturation(accounts.memoryPlan());
@@ -296,15 +297,15 @@ public final class GatewayContext {
         return nanoTime.getAsLong();
     }
 
-    boolean isSaturatedFor(Connection client) {
-        return saturated.getAsBoolean() && !isExempt.test(client.owner().account());
+    boolean isAccountPaused(Connection client) {
+        return isPaused.test(client.owner().account());
     }
 
-    public void exemptFromSaturation(Predicate<String> accounts) {
-        isExempt = accounts;
+    public void pauseAccountsWhile(Predicate<String> condition) {
+        isPaused = condition;
     }
 
-    /** What clients may still send to the saturated streaming service. Nothing is released: it is replaced when the saturation ends. */
+    /** What the clients of paused accounts may still send to the service. Nothing is released: {@link #resumePublishers} replaces it. */
     ClientMemoryQuota allowance() {
         return allowance;
     }

@@ -300,7 +300,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         boolean isStored = qos > 0 || retain;
         if (match != null
                 && (isStored || match.reachesLog())
-                && gateway.isSaturatedFor(connection)
+                && gateway.isAccountPaused(connection)
                 && !readThrottle.tryCharge(packetBytes)) {
             readThrottle.waitForService();
             return false;

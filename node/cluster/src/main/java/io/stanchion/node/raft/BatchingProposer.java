@@ -238,10 +238,11 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         boolean moved = receive();
         moved |= send();
         moved |= complete(true);
+        long now = nanoTime.getAsLong();
         if (!moved) {
-            admission.expire(sender, nanoTime.getAsLong());
+            admission.expire(sender, now);
         }
-        memory.updateExemptions();
+        memory.updatePausedAccounts(sender, now);
         return moved;
     }
 

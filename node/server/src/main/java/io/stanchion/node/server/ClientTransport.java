@@ -64,7 +64,7 @@ final class ClientTransport {
                     config.gateway(), accounts, node.replica().log()::isSaturated, node.peers()::isComplete);
         }
         node.replica().log().onSaturationEnded(gateway::resumePublishers);
-        exemptLightAccounts(node.replica().log().memory(), config.accounts().streaming());
+        pauseHeavyAccounts(node.replica().log().memory(), config.accounts().streaming());
         if (!config.cluster().advertisesPeers()) {
             gateway.hidePeers();
         }
@@ -82,10 +82,10 @@ final class ClientTransport {
     }
 
     /** In the log, the channels of the home account have no account name, and its streams have one. */
-    private void exemptLightAccounts(ProposalMemoryQuota memory, String home) {
-        gateway.exemptFromSaturation(
-                account -> memory.isExempt(account) && (!account.equals(home) || memory.isExempt(QualifiedName.HOME)));
-        memory.onExempted(gateway::resumePublishers);
+    private void pauseHeavyAccounts(ProposalMemoryQuota memory, String home) {
+        gateway.pauseAccountsWhile(
+                account -> memory.isPaused(account) || (memory.isPaused(QualifiedName.HOME) && account.equals(home)));
+        memory.onAccountResumed(gateway::resumePublishers);
     }
 
     private void keepPublishOrder(ClusterPeers peers) {
