@@ -138,6 +138,11 @@ public sealed class Stream permits ChannelBackedStream {
         return isConverted ? QualifiedName.of(channel.name()).name() : config.getChannel();
     }
 
+    /** Whether a {@link ChannelConversion} has made this stream. */
+    boolean isConverted() {
+        return isConverted;
+    }
+
     /** Whether a message on this subject is for this stream. */
     public boolean takes(ByteString subject) {
         return config.getSubjectsCount() > 0 && subjects().filter.matches(subject);

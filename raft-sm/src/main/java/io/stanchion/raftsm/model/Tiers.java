@@ -35,8 +35,11 @@ public final class Tiers {
         }
     }
 
-    /** @param releasedNanos the beginning of its grace period; 0 before */
-    public record RecordedObject(ObjectId id, long bytes, boolean hasMessages, long releasedNanos) {}
+    /**
+     * @param isNeeded whether a reader may still fetch the object
+     * @param releasedNanos the beginning of its grace period; 0 before
+     */
+    public record RecordedObject(ObjectId id, long bytes, boolean isNeeded, long releasedNanos) {}
 
     /**
      * @param owner of the objects that this cluster writes
@@ -251,8 +254,21 @@ public final class Tiers {
     }
 
     private RecordedObject describe(ObjectCatalog.Row row) {
-        return new RecordedObject(
-                row.id, row.bytes, hasMessages(row.channelId, row.first, row.last), row.releasedNanos);
+        boolean isNeeded = hasMessages(row.channelId, row.first, row.last) || hasRunsOfFormerChannel(row);
+        return new RecordedObject(row.id, row.bytes, isNeeded, row.releasedNanos);
+    }
+
+    /**
+     * A channel keeps the runs of deleted messages until it trims them, and so does the stream that it is converted to. The index does not know
+     * these runs, but a reader of a range finds them in the store, and fetches their object.
+     */
+    private boolean hasRunsOfFormerChannel(ObjectCatalog.Row row) {
+        Stream stream = state.streams().byId(row.channelId);
+        if (stream == null || !stream.isConverted() || row.releasedNanos != 0) {
+            return false;
+        }
+        ChannelMessageStats messages = stream.channel().messages();
+        return messages.first() <= row.last && messages.runs().isAnyStored(row.first, row.last);
     }
 
     public Summary summary() {

@@ -23,7 +23,7 @@ public final class OfflineDatabaseReader {
      * What a copy holds.
      *
      * @param position the last entry that was applied to the copy
-     * @param objects those of tiered storage that have messages of the copy
+     * @param objects those of tiered storage that readers of the copy may fetch
      */
     public record Content(
             LogPosition position, MachineTotals totals, StreamTotals streams, List<Tiers.RecordedObject> objects) {
@@ -34,7 +34,7 @@ public final class OfflineDatabaseReader {
             List<Tiers.RecordedObject> objects = new ArrayList<>();
             List<Tiers.RecordedObject> page = tiers.objectsAfter(ObjectId.NONE, PAGE_OBJECTS);
             while (!page.isEmpty()) {
-                page.stream().filter(Tiers.RecordedObject::hasMessages).forEach(objects::add);
+                page.stream().filter(Tiers.RecordedObject::isNeeded).forEach(objects::add);
                 page = tiers.objectsAfter(page.get(page.size() - 1).id(), PAGE_OBJECTS);
             }
             return new Content(position, state.totals(), StreamTotals.of(state), objects);

@@ -106,13 +106,13 @@ public final class ObjectCollector {
         inherited += id.owner() == owner ? 0 : 1;
         if (isExpected(object)) {
             unlisted[slotOf(id)]++;
-        } else if (!object.hasMessages() && object.releasedNanos() == 0) {
+        } else if (!object.isNeeded() && object.releasedNanos() == 0) {
             release(id);
         }
     }
 
     private boolean isExpected(Tiers.RecordedObject object) {
-        return object.hasMessages() && !object.id().isAfter(atStart.newest());
+        return object.isNeeded() && !object.id().isAfter(atStart.newest());
     }
 
     private int slotOf(ObjectId id) {

@@ -9,7 +9,10 @@ import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.proto.stream.ConvertChannelProto;
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.limits.TierPolicy;
 import io.stanchion.raftsm.model.row.ObjectId;
@@ -284,6 +287,30 @@ class OffloadingTest {
         cluster.apply(Tiering.purge("dead", 1));
         cluster.collectAfterGrace();
         assertThat(cluster.keys()).isEmpty();
+    }
+
+    @Test
+    void shouldReadPastAnObjectWhoseMessagesWereDeletedBeforeAConversion() throws Exception {
+        open(0, 1);
+        cluster.expose(CHANNEL);
+        publish(4, Tiering.OBJECT_BYTES);
+        cluster.offload();
+        long id = cluster.leader().state().channel(CHANNEL).id();
+        cluster.apply(CHANNEL, StreamCommand.newBuilder().setDeleteMessage(2));
+        cluster.apply(CHANNEL, StreamCommand.newBuilder().setConvertChannel(ConvertChannelProto.getDefaultInstance()));
+        cluster.apply(CHANNEL, StreamCommand.newBuilder().setDeleteMessage(3));
+        cluster.leader().flush();
+        cluster.crashLeader(); // empties the caches
+
+        cluster.collectAfterGrace();
+
+        Channel converted = cluster.leader().state().streams().byId(id).channel();
+        assertThat(cluster.read(cluster.leader(), converted)).containsKeys(1L, 4L);
+        assertThat(cluster.keys()).as("without the object of message 3").hasSize(3);
+
+        cluster.apply(CHANNEL, StreamCommand.newBuilder().setDeleteMessage(1));
+        cluster.collectAfterGrace();
+        assertThat(cluster.keys()).hasSize(1);
     }
 
     private void open(long ageNanos, long bytes) throws IOException {

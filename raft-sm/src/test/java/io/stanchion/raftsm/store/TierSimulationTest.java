@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecordCursor;
-import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.ConfigureProto;
-import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.proto.stream.ConvertChannelProto;
 import io.stanchion.proto.stream.DeleteStreamProto;
@@ -48,7 +44,7 @@ class TierSimulationTest {
 
     @Test
     void shouldLoseNoMessageAndLeakNoObject(@TempDir Path directory) {
-        Seeds.of(2).forEach(seed -> {
+        Seeds.of(2, 2595600681893307562L).forEach(seed -> {
             Encryption encryption = seed % 2 == 0
                     ? Encryption.off()
                     : Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
@@ -67,14 +63,7 @@ class TierSimulationTest {
     }
 
     private void play() throws IOException, InterruptedException {
-        JetStreamSettings.Builder jetStream = JetStreamSettings.newBuilder()
-                .setEnabled(true)
-                .setHomeAccount(StreamCommands.ACCOUNT)
-                .addExpose(CHANNEL);
-        cluster.apply(CommandProto.newBuilder()
-                .setConfigure(ConfigureProto.newBuilder()
-                        .setSettings(SettingsProto.newBuilder().setJetstream(jetStream)))
-                .build());
+        cluster.expose(CHANNEL);
         cluster.apply(StreamCommands.create(StreamCommands.config().setMaxMsgsPerSubject(5)));
         publishToChannel();
         cluster.beforeStep = this::interfere;
@@ -82,7 +71,9 @@ class TierSimulationTest {
             cluster.nowNanos += random.nextInt(8) * Tiering.SECOND;
             change();
             if (step == STEPS * 2 / 3) {
-                apply(CHANNEL, StreamCommand.newBuilder().setConvertChannel(ConvertChannelProto.getDefaultInstance()));
+                cluster.apply(
+                        CHANNEL,
+                        StreamCommand.newBuilder().setConvertChannel(ConvertChannelProto.getDefaultInstance()));
                 assertThat(stream(CHANNEL).channel().isOfJetStream()).isTrue();
             }
             work();
@@ -134,11 +125,11 @@ class TierSimulationTest {
         long sequence = random.nextLong(channel.first(), channel.last() + 2);
         int dice = random.nextInt(20);
         if (dice == 0) {
-            apply(
+            cluster.apply(
                     name,
                     StreamCommand.newBuilder().setPurge(PurgeProto.newBuilder().setSequence(sequence)));
         } else if (dice < 5) {
-            apply(name, StreamCommand.newBuilder().setDeleteMessage(sequence));
+            cluster.apply(name, StreamCommand.newBuilder().setDeleteMessage(sequence));
         } else if (channel.isOfJetStream()) {
             publishToStream();
         } else {
@@ -200,7 +191,7 @@ class TierSimulationTest {
 
     private void deleteAll() throws IOException, InterruptedException {
         for (String name : List.of(CHANNEL, StreamCommands.NAME)) {
-            apply(name, StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()));
+            cluster.apply(name, StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()));
         }
         cluster.collectAfterGrace();
         assertThat(cluster.keys()).isEmpty();
@@ -210,11 +201,5 @@ class TierSimulationTest {
 
     private Stream stream(String name) {
         return cluster.leader().state().streams().get(StreamCommands.ACCOUNT, name);
-    }
-
-    private void apply(String name, StreamCommand.Builder command) {
-        cluster.apply(CommandProto.newBuilder()
-                .setStream(command.setAccount(StreamCommands.ACCOUNT).setName(name))
-                .build());
     }
 }

@@ -6,9 +6,13 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ConfigureProto;
+import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.PurgeChannelProto;
 import io.stanchion.proto.command.ReplyProto;
+import io.stanchion.proto.command.SettingsProto;
+import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -119,6 +123,23 @@ final class Tiering implements AutoCloseable {
             }
         }
         return StreamCommands.replyOf(result);
+    }
+
+    void apply(String stream, StreamCommand.Builder command) {
+        apply(CommandProto.newBuilder()
+                .setStream(command.setAccount(StreamCommands.ACCOUNT).setName(stream))
+                .build());
+    }
+
+    void expose(String channel) {
+        JetStreamSettings.Builder jetStream = JetStreamSettings.newBuilder()
+                .setEnabled(true)
+                .setHomeAccount(StreamCommands.ACCOUNT)
+                .addExpose(channel);
+        apply(CommandProto.newBuilder()
+                .setConfigure(ConfigureProto.newBuilder()
+                        .setSettings(SettingsProto.newBuilder().setJetstream(jetStream)))
+                .build());
     }
 
     void offload() throws IOException, InterruptedException {

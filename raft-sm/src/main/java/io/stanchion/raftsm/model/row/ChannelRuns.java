@@ -96,6 +96,12 @@ public final class ChannelRuns {
         return null;
     }
 
+    /** Whether the store has a run in {@code first..last}. Not for commands: the caches of a store may still have runs that were deleted. */
+    public boolean isAnyStored(long first, long last) {
+        Run run = stored.runAt(channelId, first);
+        return run != null && run.first() <= last;
+    }
+
     private boolean isWaiting(long sequence) {
         return !waiting.isEmpty() && waiting.get(0).first() <= sequence;
     }
