@@ -79,17 +79,27 @@ public final class NodeDisks implements AutoCloseable {
         mountAgain(planOf(node));
     }
 
-    /** Leaves that many bytes free on the node's disk. */
+    /** Leaves that many bytes free on the node's disk, less what the node writes meanwhile. */
     public void fill(NodeProcess node, long bytesLeft) {
         Path disk = planOf(node).diskDirectory();
         try {
             long size = Files.getFileStore(disk).getUsableSpace() - bytesLeft;
             if (size > 0) {
-                HostCommand.run(
-                        "fallocate", "-l", String.valueOf(size), filler(disk).toString());
+                allocateUpTo(size, filler(disk));
             }
         } catch (IOException e) {
             throw new ClusterException("cannot fill " + disk + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** If the space runs out, ext4 keeps what it has allocated, so the disk is full as intended. */
+    private static void allocateUpTo(long bytes, Path file) {
+        try {
+            HostCommand.run("env", "LC_ALL=C", "fallocate", "-l", String.valueOf(bytes), file.toString());
+        } catch (ClusterException e) {
+            if (!String.valueOf(e.getMessage()).contains("No space left on device")) {
+                throw e;
+            }
         }
     }
 
