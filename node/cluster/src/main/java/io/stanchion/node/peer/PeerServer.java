@@ -6,6 +6,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.stanchion.gateway.net.BindFailedException;
+import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 /** Serves the peer port. Nodes that start ask each other questions before the rest of the node runs. */
 public final class PeerServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerServer.class);
+    private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
     private static final int FLOW_CONTROL_WINDOW = 4 << 20;
 
@@ -207,6 +209,8 @@ public final class PeerServer implements AutoCloseable {
                 caller.onNext(reply.setProtocol(PeerProtocol.VERSION).build());
                 caller.onCompleted();
             } catch (IOException e) {
+                warnings.write(
+                        "cannot record the report of node {}: {}", request.getNodeId(), String.valueOf(e.getMessage()));
                 caller.onError(Status.UNAVAILABLE
                         .withDescription(String.valueOf(e.getMessage()))
                         .asRuntimeException());

@@ -21,7 +21,7 @@ final class IdentityFile {
     }
 
     /**
-     * Applies a change and writes it to disk. If that fails, the identity stays as it was.
+     * Applies a change and writes it to disk. If that fails, {@link #present} stays as it was, and the file has either version.
      *
      * @return the identity before the change
      * @throws DataDirectoryException if the file cannot be written, or is closed

@@ -1,11 +1,13 @@
 package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +60,20 @@ class PeerWatermarksTest {
     void shouldKnowTheIncarnationsStillWhenItStartsAnew() throws IOException {
         book.exchange("b", "directory", told(9, 3, 7, 100));
         assertThat(new PeerWatermarks(data).exchange("b", "directory", ASKED)).isEqualTo(told(9, 0, 0, 0));
+    }
+
+    @Test
+    void shouldRefuseAReportThatCannotBeStoredAndStoreItsRepetition() throws IOException {
+        Path obstacle = Files.createDirectory(directory.resolve("identity.new"));
+        assertThatThrownBy(() -> book.exchange("b", "directory", told(9, 3, 7, 100)))
+                .hasMessageContaining("cannot be written");
+        assertThat(book.exchange("b", "directory", ASKED)).isEqualTo(ASKED);
+
+        Files.delete(obstacle);
+        book.exchange("b", "directory", told(9, 3, 7, 100));
+        close();
+        open();
+        assertThat(book.exchange("b", "directory", ASKED)).isEqualTo(told(9, 0, 0, 0));
     }
 
     @Test
