@@ -72,7 +72,10 @@ public final class LibcInterposer {
         set(node, SYNC_DELAY, millis * 1_000);
     }
 
-    /** That many fsyncs fail with EIO, and the ones after them succeed. */
+    /**
+     * That many fsyncs fail with EIO, and the ones after them succeed. Small files that are replaced atomically, such as {@code identity}, are
+     * spared. A node may survive that failure, because the file is intact in its old or new version.
+     */
     public void failSyncs(NodeProcess node, long count) {
         set(node, SYNC_FAILURES, count);
     }

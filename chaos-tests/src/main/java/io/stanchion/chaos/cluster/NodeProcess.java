@@ -122,7 +122,7 @@ public final class NodeProcess implements AutoCloseable {
     public int awaitTermination(Duration limit) {
         Process leaving = running();
         if (!awaitExit(leaving, limit)) {
-            throw new NodeException("node " + id() + " did not end within " + limit.toSeconds() + " s");
+            throw new NodeException("node " + id() + " did not end within " + limit.toSeconds() + " s: " + logTail());
         }
         return leaving.exitValue();
     }

@@ -3,8 +3,12 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
+#include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/time.h>
 #include <time.h>
@@ -68,11 +72,28 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
     return result;
 }
 
+/* A node replaces a small file by syncing NAME.new, renaming it, and syncing the data directory, which has the file "identity". */
+static bool replaces_small_file(int fd, const char *path) {
+    const char *suffix = strrchr(path, '.');
+    return (suffix && strcmp(suffix, ".new") == 0) || faccessat(fd, "identity", F_OK, 0) == 0;
+}
+
+/* Names the file in the node's log: if the node ignores the failure, that line is its only trace. */
+static bool take_failure(int fd) {
+    char link[32], path[PATH_MAX] = "";
+    snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    if (readlink(link, path, sizeof path - 1) < 0 || replaces_small_file(fd, path) || __sync_fetch_and_sub(&lies->sync_failures, 1) <= 0) {
+        return false;
+    }
+    dprintf(STDERR_FILENO, "libc-interposer: failing the fsync of %s\n", path);
+    return true;
+}
+
 static int sync_with(int (*real)(int), int fd) {
     if (lies->sync_delay_micros > 0) {
         usleep((useconds_t)lies->sync_delay_micros);
     }
-    if (lies->sync_failures > 0 && __sync_fetch_and_sub(&lies->sync_failures, 1) > 0) {
+    if (lies->sync_failures > 0 && take_failure(fd)) {
         errno = EIO;
         return -1;
     }
