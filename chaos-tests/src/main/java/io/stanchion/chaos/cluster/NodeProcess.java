@@ -2,6 +2,7 @@ package io.stanchion.chaos.cluster;
 
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +198,17 @@ public final class NodeProcess implements AutoCloseable {
 
     public Path dataDirectory() {
         return plan.dataDirectory();
+    }
+
+    /** The Raft term on the disk of this node. A node stores a new term before it asks for votes. */
+    public long storedTerm() throws IOException {
+        Properties metadata = new Properties();
+        Path file =
+                Directories.find(dataDirectory().resolve("raft"), "raft-meta").get(0);
+        try (InputStream in = Files.newInputStream(file.resolveSibling("raft-meta"))) {
+            metadata.load(in);
+        }
+        return Long.parseLong(metadata.getProperty("term", ""));
     }
 
     public boolean isAlive() {

@@ -38,7 +38,13 @@ public final class StreamingSession implements AutoCloseable {
     public static StreamingSession open(
             String clusterId, String clientId, List<String> urls, Duration pubAckWait, ConnectionLostHandler lost)
             throws IOException, InterruptedException {
-        Connection nats = Connections.open(clientId, urls);
+        return open(clusterId, clientId, Connections.open(clientId, urls), pubAckWait, lost);
+    }
+
+    /** The session takes ownership of the connection. */
+    public static StreamingSession open(
+            String clusterId, String clientId, Connection nats, Duration pubAckWait, ConnectionLostHandler lost)
+            throws IOException, InterruptedException {
         try {
             Options options = new Options.Builder()
                     .natsConn(nats)

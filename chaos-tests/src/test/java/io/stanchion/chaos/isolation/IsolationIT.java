@@ -10,6 +10,9 @@ import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
 import io.stanchion.testkit.Suite;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -17,17 +20,30 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** No input of one account may delay another account by more than a second. Three packaged nodes with a heap of 1 GB. */
+/**
+ * Beside a hostile account, a bystander with a timeout of 5 s gets no error and loses nothing, and there is no election. Three packaged nodes with a
+ * heap of 1 GB.
+ */
 @InSuite(Suite.RESOURCES)
 class IsolationIT {
-    private static final long WAIT_MILLIS_MAX = 1000;
     private static final int SEARCH_STEPS = Integer.getInteger("attack.steps", 8);
 
     private static ProcessCluster cluster;
     private static Probes probes;
+    private static MachineStalls stalls;
     private static int attacks;
+    private static final List<Outcome> outcomes = new ArrayList<>();
 
-    private record Outcome(Attack attack, Probes.Wait longest) {}
+    private record Outcome(Attack attack, Observation.Wait longest) {
+        long waitNanos() {
+            return longest.nanos();
+        }
+
+        @Override
+        public String toString() {
+            return longest + " during " + attack;
+        }
+    }
 
     @BeforeAll
     static void startCluster() throws Exception {
@@ -37,14 +53,19 @@ class IsolationIT {
         cluster.nodes().forEach(node -> node.changeConfiguration(text -> text + Accounts.configuration()));
         cluster.startAll();
         cluster.awaitReady(TIMEOUT);
+        stalls = new MachineStalls(cluster.directory().resolve("stalls"));
         probes = new Probes(cluster);
         await().until(probes::isWarm);
-        System.out.println("cold, without an attack: " + probes.takeLongest());
+        System.out.println("cold, without an attack: " + probes.observe().longestWait());
     }
 
     @AfterAll
-    static void stopCluster() throws InterruptedException {
+    static void stopCluster() throws Exception {
+        outcomes.stream()
+                .max(Comparator.comparingLong(Outcome::waitNanos))
+                .ifPresent(worst -> System.out.println("longest wait of all attacks: " + worst));
         cluster.close();
+        stalls.stop();
         probes.stop();
     }
 
@@ -73,41 +94,39 @@ class IsolationIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("regressions")
     void shouldServeTheBystanderDuringAKnownAttack(Attack attack) throws Exception {
-        assertHarmless(measure(attack));
+        assertHarmless(attack);
     }
 
     /** Hill climbing: the first half of the steps tries random attacks, and the second half changes one part of the worst attack so far. */
     @SeededTest
     void shouldServeTheBystanderDuringTheWorstAttackThatASearchFinds(long seed) throws Exception {
         Random random = new Random(seed);
-        Outcome worst = measure(Attack.random(random));
+        Outcome worst = assertHarmless(Attack.random(random));
         for (int step = 1; step < SEARCH_STEPS; step++) {
-            Outcome next = measure(step < SEARCH_STEPS / 2 ? Attack.random(random) : worst.attack.mutate(random));
-            if (next.longest.millis() > worst.longest.millis()) {
+            Outcome next =
+                    assertHarmless(step < SEARCH_STEPS / 2 ? Attack.random(random) : worst.attack.mutate(random));
+            if (next.waitNanos() > worst.waitNanos()) {
                 worst = next;
             }
         }
-        assertHarmless(worst);
     }
 
-    private static Outcome measure(Attack attack) throws Exception {
+    private static Outcome assertHarmless(Attack attack) throws Exception {
         new Attacker(attack, cluster, Accounts.attacker(attacks++)).run();
-        Outcome outcome = new Outcome(attack, probes.takeLongest());
-        System.out.println(outcome);
+        Observation observation = probes.observe();
+        Outcome outcome = new Outcome(attack, observation.longestWait());
+        outcomes.add(outcome);
+        System.out.println("longest wait: " + outcome + "; elections: " + observation.elections());
+        List<String> violations = observation.violations(stalls.read());
         for (NodeProcess node : cluster.nodes()) {
-            if (outcome.longest.millis() > WAIT_MILLIS_MAX) {
+            if (!violations.isEmpty()) {
                 System.out.println("log of node " + node.id() + ": " + node.logTail());
             }
             assertThat(node.isAlive())
                     .as(() -> attack + " has stopped a node:\n" + node.logTail())
                     .isTrue();
         }
+        assertThat(violations).as("repeat with -Dattack=%s", attack).isEmpty();
         return outcome;
-    }
-
-    private static void assertHarmless(Outcome outcome) {
-        assertThat(outcome.longest.millis())
-                .as("%s; repeat with -Dattack=%s", outcome.longest, outcome.attack)
-                .isLessThanOrEqualTo(WAIT_MILLIS_MAX);
     }
 }

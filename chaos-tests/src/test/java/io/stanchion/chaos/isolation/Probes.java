@@ -3,54 +3,82 @@ package io.stanchion.chaos.isolation;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.nats.client.Connection;
+import io.nats.client.ConnectionListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
-import io.stanchion.chaos.history.StallMeter;
+import io.stanchion.chaos.isolation.Observation.Wait;
+import io.stanchion.chaos.workload.Connections;
 import io.stanchion.chaos.workload.StreamingSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of the bystander's account. Each probe repeats one everyday task on a thread of its own, at one node after the other. Together
- * they need every thread that accounts share. Thread-safe.
+ * they need every thread that accounts share. Called by one thread.
  */
 final class Probes {
     private static final long REST_MILLIS = 100;
+
+    /** Longer than the timeout of a client, so that a failure shows how long the wait was. */
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
-    private final StallMeter clock = StallMeter.ofThisProcess();
+    private final ProcessCluster cluster;
     private final List<StreamingSession> sessions = new ArrayList<>();
-    private final Semaphore deliveries = new Semaphore(0);
+    private final NumberedMessages channel = new NumberedMessages("channel");
+    private final NumberedMessages stream = new NumberedMessages("stream");
     private final List<Probe> probes =
             List.of(this::echo, this::store, this::read, this::consume, this::stream, this::connect);
     private final List<ScheduledExecutorService> threads = new ArrayList<>();
-    private final AtomicReference<Wait> longest = new AtomicReference<>(Wait.NONE);
+    private final BlockingQueue<Wait> waits = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> errors = new LinkedBlockingQueue<>();
     private final AtomicInteger consumers = new AtomicInteger();
+    private long observedNanos = System.nanoTime();
+    private long observedTerm;
 
-    /**
-     * The time of one round trip. An error counts as an endless wait.
-     *
-     * @param millis without the time in which this process could not run
-     * @param wallMillis with that time; for an error, the time until it occurred
-     */
-    record Wait(String operation, long millis, long wallMillis) {
-        static final Wait NONE = new Wait("none", 0, 0);
+    /** One probe publishes these messages, one at a time. The numbers keep a repeated delivery from hiding a lost one. */
+    private static final class NumberedMessages {
+        private final String name;
+        private final BlockingQueue<String> delivered = new LinkedBlockingQueue<>();
+        private long last;
+
+        NumberedMessages(String name) {
+            this.name = name;
+        }
+
+        String next() {
+            return Long.toString(++last);
+        }
+
+        void onDelivery(byte[] payload) {
+            delivered.add(new String(payload, US_ASCII));
+        }
+
+        String awaitLast() throws IOException, InterruptedException {
+            while (true) {
+                String number = delivered.poll(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                if (number == null) {
+                    throw new IOException(
+                            "message " + last + " of the " + name + " is lost: acknowledged, but not delivered");
+                } else if (Long.parseLong(number) == last) {
+                    return number;
+                }
+            }
+        }
     }
 
     private interface Probe {
@@ -58,9 +86,9 @@ final class Probes {
     }
 
     Probes(ProcessCluster cluster) throws Exception {
+        this.cluster = cluster;
         for (NodeProcess node : cluster.nodes()) {
-            sessions.add(StreamingSession.open(
-                    cluster.clusterId(), "probe-" + node.id(), List.of(Accounts.url(node, Accounts.BYSTANDER)), LIMIT));
+            sessions.add(open(node));
         }
         for (StreamingSession session : sessions) {
             Connection nats = session.nats();
@@ -68,16 +96,55 @@ final class Probes {
                     .subscribe("echo." + sessions.indexOf(session));
         }
         StreamingSession first = sessions.get(0);
-        first.streaming().subscribe("orders", message -> deliveries.release());
+        first.streaming().subscribe("orders", message -> channel.onDelivery(message.getData()));
         request(first, "$JS.API.STREAM.CREATE.B", "{'name':'B','subjects':['b.>'],'max_msgs_per_subject':10}");
+        first.nats()
+                .createDispatcher(message -> stream.onDelivery(message.getData()))
+                .subscribe("stored");
+        request(
+                first,
+                "$JS.API.CONSUMER.CREATE.B.all",
+                "{'stream_name':'B','config':{'durable_name':'all','ack_policy':'none','deliver_subject':'stored'}}");
         store(first);
         probes.forEach(this::repeat);
     }
 
-    /** Waits for the round trips in progress, and returns the longest one since the last call. */
-    Wait takeLongest() {
+    private StreamingSession open(NodeProcess node) throws IOException, InterruptedException {
+        String name = "probe-" + node.id();
+        Connection nats = Nats.connect(Connections.options(name, List.of(Accounts.url(node, Accounts.BYSTANDER)))
+                .connectionTimeout(LIMIT)
+                .pingInterval(Options.DEFAULT_PING_INTERVAL)
+                .build());
+        nats.addConnectionListener((connection, event) -> {
+            if (event == ConnectionListener.Events.DISCONNECTED) {
+                errors.add(name + " has lost its connection");
+            }
+        });
+        return StreamingSession.open(
+                cluster.clusterId(),
+                name,
+                nats,
+                LIMIT,
+                (session, cause) -> errors.add(name + " has lost its session: " + cause));
+    }
+
+    /** Waits for the round trips in progress, and returns what has happened since the last call. */
+    Observation observe() throws IOException {
         threads.forEach(thread -> CompletableFuture.runAsync(() -> {}, thread).join());
-        return Objects.requireNonNull(longest.getAndSet(Wait.NONE));
+        long term = 0;
+        for (NodeProcess node : cluster.nodes()) {
+            term = Math.max(term, node.storedTerm());
+        }
+        Observation observation = new Observation(observedNanos, drain(waits), drain(errors), term - observedTerm);
+        observedNanos = System.nanoTime();
+        observedTerm = term;
+        return observation;
+    }
+
+    private static <T> List<T> drain(BlockingQueue<T> queue) {
+        List<T> items = new ArrayList<>();
+        queue.drainTo(items);
+        return items;
     }
 
     /** Whether each node has served the probes a few times, and so has loaded the classes for them. */
@@ -97,11 +164,10 @@ final class Probes {
         threads.add(thread);
         AtomicInteger turn = new AtomicInteger();
         Runnable once = () -> {
-            long start = System.nanoTime();
             try {
                 probe.run(sessions.get(turn.getAndIncrement() % sessions.size()));
             } catch (Exception e) {
-                add(new Wait(e.toString(), Long.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)));
+                errors.add(e.toString());
             }
         };
         var unused = thread.scheduleWithFixedDelay(once, 0, REST_MILLIS, TimeUnit.MILLISECONDS);
@@ -112,7 +178,10 @@ final class Probes {
     }
 
     private void store(StreamingSession session) throws Exception {
-        request(session, "b.key", "value");
+        timed("JetStream publish and delivery", () -> {
+            request(session, "b.key", stream.next());
+            return stream.awaitLast();
+        });
     }
 
     private void read(StreamingSession session) throws Exception {
@@ -136,13 +205,10 @@ final class Probes {
     }
 
     private void stream(StreamingSession session) throws Exception {
-        boolean isDelivered = timed("streaming publish and delivery", () -> {
-            session.streaming().publish("orders", new byte[1]);
-            return deliveries.tryAcquire(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        timed("streaming publish and delivery", () -> {
+            session.streaming().publish("orders", channel.next().getBytes(US_ASCII));
+            return channel.awaitLast();
         });
-        if (!isDelivered) {
-            throw new TimeoutException("no streaming delivery");
-        }
     }
 
     private void connect(StreamingSession session) throws Exception {
@@ -169,17 +235,11 @@ final class Probes {
     }
 
     private <T> T timed(String operation, Callable<T> roundTrip) throws Exception {
-        long start = clock.runningNanos();
-        long wallStart = System.nanoTime();
-        T result = roundTrip.call();
-        add(new Wait(
-                operation,
-                TimeUnit.NANOSECONDS.toMillis(clock.runningNanos() - start),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - wallStart)));
-        return result;
-    }
-
-    private void add(Wait wait) {
-        longest.accumulateAndGet(wait, (old, next) -> next.millis > old.millis ? next : old);
+        long start = System.nanoTime();
+        try {
+            return roundTrip.call();
+        } finally {
+            waits.add(new Wait(operation, start, System.nanoTime()));
+        }
     }
 }
