@@ -1,9 +1,8 @@
-package io.stanchion.raftsm.model;
+package io.stanchion.proto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.SubjectFilter;
 import io.stanchion.testkit.SeededTest;
 import java.util.List;
 import java.util.SplittableRandom;

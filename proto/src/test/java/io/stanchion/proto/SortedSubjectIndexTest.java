@@ -1,10 +1,8 @@
-package io.stanchion.raftsm.model;
+package io.stanchion.proto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.proto.SortedSubjectIndex;
-import io.stanchion.proto.Wildcards;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
