@@ -85,6 +85,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Only for the order of the build: the tests here need the machine to themselves, and the summary must come last. -->
+    <dependency>
+      <groupId>io.stanchion</groupId>
+      <artifactId>node-system-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

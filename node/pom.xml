@@ -21,6 +21,7 @@
     <module>management</module>
     <module>server</module>
     <module>cli</module>
+    <module>system-tests</module>
   </modules>
 
   <dependencies>

@@ -14,7 +14,7 @@
   <description>The executable: the node as a process, and all commands</description>
 
   <properties>
-    <!-- A test here starts up to five whole nodes. With six such tests in each JVM, a start can take over a minute on two cores. -->
+    <!-- Tests here start nodes and processes. Six of them in each JVM would starve each other on two cores. -->
     <test.threads>3</test.threads>
   </properties>
 
@@ -65,39 +65,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.stanchion</groupId>
-      <artifactId>node-sql</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mariadb.jdbc</groupId>
-      <artifactId>mariadb-java-client</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.nats</groupId>
       <artifactId>java-nats-streaming</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.paho</groupId>
-      <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.jimfs</groupId>
-      <artifactId>jimfs</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -109,7 +109,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- Also in a build without tests, because Maven resolves the test dependencies of node-cli there too. -->
+              <!-- Also in a build without tests, because Maven resolves the test dependencies of other modules there too. -->
               <skip>false</skip>
             </configuration>
           </execution>

@@ -1,9 +1,0 @@
-package io.stanchion.node.it;
-
-import io.stanchion.testkit.InSuite;
-import io.stanchion.testkit.Suite;
-
-/** The real nats-server shows that the checks themselves are right. */
-@JetStreamCheck.On(JetStreamServer.Kind.REFERENCE)
-@InSuite(Suite.REFERENCE)
-class JetStreamOnNatsServerIT extends AllJetStreamChecks {}

@@ -1,0 +1,26 @@
+package io.stanchion.systemtests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Three nodes that all may found a cluster form exactly one. */
+class BootstrapIT extends AutoConfigurationTestBase {
+    @Test
+    void shouldFormOneClusterOfSeveralFoundersAndTakeBackANodeThatLostItsDisk() throws Exception {
+        for (Node node : nodes) {
+            node.start(FOUNDER + ", " + THREE, a, b, c);
+        }
+        awaitCluster(a, b, c);
+        publish(b);
+        String lostId = a.id();
+
+        a.kill();
+        a.loseDisk();
+        a.start(SLOW_FOUNDER); // without routes: the members have to call it
+
+        awaitCluster(a, b, c);
+        assertThat(a.id()).isNotEqualTo(lostId);
+        awaitMessages(1, a);
+    }
+}

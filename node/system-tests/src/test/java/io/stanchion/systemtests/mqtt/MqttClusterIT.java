@@ -1,0 +1,149 @@
+package io.stanchion.systemtests.mqtt;
+
+import static io.stanchion.testkit.RawMqttClient.CLEAN;
+import static io.stanchion.testkit.RawMqttClient.LOGIN;
+import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBACK;
+import static io.stanchion.testkit.RawMqttClient.RETAIN;
+import static io.stanchion.testkit.RawMqttClient.WILL;
+import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.Subscription;
+import io.nats.client.api.StreamConfiguration;
+import io.nats.client.api.StreamInfoOptions;
+import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.RawMqttClient;
+import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The checks on two followers, and what nats-server does not promise. */
+@InSuite(Suite.JETSTREAM)
+class MqttClusterIT extends MqttChecks {
+    private TestCluster cluster;
+    private TestNode node;
+
+    @BeforeAll
+    void start() throws Exception {
+        cluster = TestCluster.startWith(SETTINGS + ACCOUNTS, 3, List.of("account: A"));
+        TestNode leader = cluster.awaitLeader();
+        List<TestNode> followers =
+                cluster.nodes().stream().filter(each -> each != leader).toList();
+        node = followers.get(0);
+        first = portOf(node);
+        second = portOf(followers.get(1));
+        natsPort = node.clientPort();
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        cluster.close();
+    }
+
+    @Override
+    String page(String path) {
+        return node.page(path).toString();
+    }
+
+    @Test
+    void shouldKeepASessionFromOtherRestrictedUsers() throws Exception {
+        RawMqttClient owner = connect(first, PERSISTENT | LOGIN, "owned", "limited", "secret");
+        open(second).connect(CLEAN | LOGIN, "owned", "other", "p").expect("CONNACK 5");
+        owner.send(0xc0).expect("PINGRESP 0");
+        connect(second, CLEAN, "owned");
+        owner.expectEnd();
+    }
+
+    /** nats-server maps a will before the login, so without the mappings of the user's account. */
+    @Test
+    void shouldMapAWill() throws Exception {
+        RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "to/will", 1);
+        connect(second, CLEAN | WILL | WILL_QOS_1, "", "from/will", "x").close();
+        reader.expect("to/will=x q1");
+    }
+
+    @Test
+    void shouldRefuseAnAccountWithoutJetStream() throws Exception {
+        open(first).connect(CLEAN | LOGIN, "", "c", "p").expect("CONNACK 3");
+    }
+
+    @Test
+    void shouldDeliverAnImportedMessageWithQos0() throws Exception {
+        RawMqttClient importer = subscribed(connect(first, CLEAN | LOGIN, "", "b", "p"), "exported/x", 1);
+        publish(connect(first, CLEAN, ""), "exported/x", "x", 0);
+        importer.expect("exported/x=x q0");
+    }
+
+    @Test
+    void shouldShowNatsClientsNoDeliveriesAndStoreInTheirStreamsBeforeTheAck() throws Exception {
+        try (Connection nats = nats()) {
+            nats.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder()
+                            .name("S")
+                            .subjects("captured")
+                            .build());
+            Subscription spy = nats.subscribe("$MQTT.>");
+            nats.flush(TIMEOUT);
+            RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "captured", 1);
+            publish(connect(second, CLEAN, ""), "captured", "x", 0);
+            assertThat(nats.jetStreamManagement()
+                            .getStreamInfo("S")
+                            .getStreamState()
+                            .getMsgCount())
+                    .isOne();
+            reader.expect("captured=x q1");
+            nats.publish("$MQTT.marker", new byte[0]);
+            assertThat(spy.nextMessage(TIMEOUT).getSubject()).isEqualTo("$MQTT.marker");
+        }
+    }
+
+    @Test
+    void shouldRepeatARetainedMessageThatWasInFlight() throws Exception {
+        publish(connect(first, CLEAN, ""), "flight", "x", RETAIN);
+        int id = subscribed(connect(first, PERSISTENT, "flight"), "flight", 1).expect("flight=x q1 retained");
+        assertThat(resume(second, "flight").expect("flight=x q1 dup retained")).isEqualTo(id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3000,10", "40,1000000"})
+    void shouldDeliverABacklogAndManyRetainedMessagesInOrder(int count, int bytes) throws Exception {
+        String name = "backlog" + count;
+        subscribed(connect(first, PERSISTENT, name), name + "/#", 1).disconnect();
+        RawMqttClient writer = connect(first, PERSISTENT, name + "writer");
+        for (int i = 1; i <= count; i++) {
+            writer.publish(name + "/" + i, "x".repeat(bytes), 2, RETAIN, i);
+        }
+        for (int i = 1; i <= count; i++) {
+            writer.expect("PUBREC " + i);
+        }
+        for (boolean isBacklog : List.of(true, false)) {
+            RawMqttClient reader =
+                    isBacklog ? resume(second, name) : subscribed(connect(first, CLEAN, ""), name + "/+", 1);
+            for (int i = 1; i <= count; i++) {
+                RawMqttClient.Packet message = reader.read();
+                assertThat(message.topic()).isEqualTo(name + "/" + i);
+                reader.send(PUBACK, message.id());
+            }
+            reader.disconnect();
+        }
+        try (Connection nats = nats()) {
+            await().untilAsserted(() -> assertThat(nats.jetStreamManagement()
+                            .getStreamInfo(
+                                    "$MQTT_sessions", StreamInfoOptions.filterSubjects("$MQTT.msgs." + name + ".>"))
+                            .getStreamState()
+                            .getSubjects())
+                    .isNullOrEmpty());
+        }
+    }
+}

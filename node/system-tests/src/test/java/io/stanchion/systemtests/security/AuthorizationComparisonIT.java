@@ -1,0 +1,152 @@
+package io.stanchion.systemtests.security;
+
+import static io.stanchion.systemtests.security.Comparison.INVALID;
+import static io.stanchion.systemtests.security.Probe.ACCEPTED;
+import static io.stanchion.systemtests.security.Probe.REFUSED;
+import static io.stanchion.systemtests.security.Probe.login;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The same users and permissions at nats-server and here. */
+@InSuite(Suite.REFERENCE)
+@Execution(CONCURRENT)
+class AuthorizationComparisonIT {
+    private static final Probe ANONYMOUS = login("");
+    private static final Probe ANN = login("'user':'ann','pass':'pw'");
+    private static final Probe GUEST = login("'user':'guest'");
+    private static final String SYSTEM_ACCOUNT = "accounts { $SYS { users: [{user: ann, password: pw}] } }\n";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldAcceptAVariableAGuestAndAnEmptyList() throws Exception {
+        String config = """
+                no_auth_user: guest
+                authorization {
+                  timeout: 60
+                  PASS: pw
+                  users: [
+                    {user: ann, password: $PASS, permissions: {publish: {allow: [], deny: b}}}
+                    {user: guest, permissions: {publish: a}}
+                  ]
+                }""";
+
+        Comparison.of(directory, config, ANN, ANONYMOUS, GUEST).assertBoth(ACCEPTED, ACCEPTED, ACCEPTED);
+    }
+
+    @Test
+    void shouldRequireALoginBesideTheSystemAccountOnlyWithAnAuthorizationBlock() throws Exception {
+        Comparison.of(directory, SYSTEM_ACCOUNT, ANONYMOUS, ANN).assertBoth(ACCEPTED, ACCEPTED);
+        Comparison.of(directory, SYSTEM_ACCOUNT + "authorization { timeout: 60 }", ANONYMOUS, ANN)
+                .assertBoth(REFUSED, ACCEPTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authorization { timeout: 60 }",
+                "authorization { users: [] }",
+                "authorization { token: pw }",
+                "authorization { USER: ann, PASS: pw }",
+                "authorization { PASS: pw, user: ann, password: $PASS }",
+                "authorization { PASSWORD: pw, users: [{user: ann, password: $PASSWORD}] }",
+                "authorization { TOKEN: pw, users: [{user: ann, password: $TOKEN}] }",
+                "authorization { PERMISSIONS: {publish: a}, users: [{user: ann, password: pw}] }",
+                "PASS: pw\nauthorization { users: [{user: ann, password: $PASS}] }",
+                "PASSWORD: pw\nauthorization { users: [{user: ann, password: $PASSWORD}] }",
+                "USER: ann\nauthorization { user: $USER, password: pw }",
+                "TOKEN: pw\nauthorization { token: $TOKEN }",
+                "accounts { $SYS {} }\nauthorization { timeout: 60 }",
+                SYSTEM_ACCOUNT + "authorization {}",
+                "accounts { OPS { users: [{user: ann, password: pw}] } }",
+                "accounts { OPS { users: [{user: ann, password: pw}] } }\nsystem_account: OPS",
+                "accounts { A {}, $SYS { users: [{user: ann, password: pw}] } }",
+                "accounts { A { users: [{user: guest}, {user: ann, password: pw}] } }\nno_auth_user: guest",
+                "authorization { users: [{user: ann, password: pw}] }\nno_auth_user: ann",
+                "authorization { users: [{user: ann, password: pw}] }\nno_auth_user: guest"
+            })
+    void shouldAdmitTheSameClients(String config) throws Exception {
+        Probe wrongPassword = login("'user':'guest','pass':'pw'");
+
+        Comparison.of(directory, config, ANONYMOUS, ANN, GUEST, wrongPassword, login("'auth_token':'pw'"))
+                .assertSame();
+    }
+
+    @SeededTest
+    void shouldApplyGeneratedPermissionsAlike(long seed) throws Exception {
+        Random random = new Random(seed);
+        for (int round = 0; round < 10; round++) {
+            String config =
+                    "no_auth_user: guest\nauthorization {\n timeout: 60\n %s\n users: [{user: guest, %s}, {user: ann, password: pw, %s}]\n}"
+                            .formatted(
+                                    permissions("default_permissions", random),
+                                    permissions("permissions", random),
+                                    permissions("permissions", random));
+
+            Comparison.of(directory, config, ANONYMOUS, GUEST, ANN).assertBoth(ACCEPTED, ACCEPTED, ACCEPTED);
+        }
+    }
+
+    private static String permissions(String key, Random random) {
+        String responses = pick(random, "", "", "allow_responses: true", "allow_responses: false");
+        return pick(
+                random,
+                "",
+                key + ": {}",
+                key + ": {publish: " + rules(random) + ", " + responses + "}",
+                key + ": {pub: " + rules(random) + ", sub: " + rules(random) + "}");
+    }
+
+    private static String rules(Random random) {
+        return pick(
+                random,
+                "{}",
+                subjects(random),
+                "{allow: " + subjects(random) + "}",
+                "{deny: " + subjects(random) + "}",
+                "{allow: " + subjects(random) + ", deny: " + subjects(random) + "}");
+    }
+
+    private static String subjects(Random random) {
+        return pick(random, "[]", "[]", "a", "[a, b]", "[c]", "\"*\"", "\">\"", "\"a.>\"");
+    }
+
+    private static String pick(Random random, String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authorization { users: [{user: guest}] }",
+                "authorization { users: [{user: guest, password: \"\"}] }"
+            })
+    void shouldAdmitNobodyByNameAlone(String config) throws Exception {
+        Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"authorization { user: guest }", "authorization { password: pw }", "authorization { timeout: 0 }"
+            })
+    void shouldRefuseTheFilesThatTheReferencePageLists(String config) throws Exception {
+        Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, INVALID);
+    }
+
+    @Test
+    void shouldRefusePermissionsThatNatsServerIgnores() throws Exception {
+        Comparison.of(directory, "authorization { user: ann, password: pw, permissions: {publish: a} }", ANN)
+                .assertDifference(ACCEPTED, INVALID);
+    }
+}
