@@ -237,7 +237,7 @@ final class ClientProtocolHandler implements NatsSink {
     /** Acks never wait, because they do not go through the log. A large message has waited for its memory already. */
     private boolean mustWaitForService(SubjectMatch match, PublishFrame frame) {
         return match.reachesLog()
-                && gateway.isAccountPaused(connection)
+                && gateway.isSaturatedFor(connection)
                 && !authorizer.router().streaming().isAck(match.subject())
                 && !frame.isLarge()
                 && !readThrottle.tryCharge(frame.contentLength());

@@ -70,7 +70,7 @@ public final class GatewayContext {
     private final Set<EvictableSocket> sockets = ConcurrentHashMap.newKeySet();
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
-    private volatile Predicate<String> isPaused;
+    private volatile Predicate<String> isExempt = account -> false;
     private volatile ClientMemoryQuota allowance;
     private volatile @Nullable MqttService mqtt;
     private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
@@ -101,7 +101,6 @@ public final class GatewayContext {
         this.largeMessages = new LargeMessageMemory(plan, MemoryPool.LARGE_FROM_CLIENTS);
         this.metrics = new GatewayMetrics(connections::size, largeMessages);
         this.saturated = saturated;
-        this.isPaused = account -> saturated.getAsBoolean();
         this.interestComplete = interestComplete;
         this.nanoTime = nanoTime;
     }
@@ -256,7 +255,7 @@ public final class GatewayContext {
         return bounds.connectionsMax;
     }
 
-    /** Lets the paused publishers try again, with a new allowance unless the streaming service is saturated. */
+    /** Resumes reading from the clients that were paused because the streaming service was saturated. */
     public void resumePublishers() {
         if (!saturated.getAsBoolean()) {
             allowance = ClientMemoryQuota.forRequestsDuringSaturation(accounts.memoryPlan());
@@ -297,15 +296,15 @@ public final class GatewayContext {
         return nanoTime.getAsLong();
     }
 
-    boolean isAccountPaused(Connection client) {
-        return isPaused.test(client.owner().account());
+    boolean isSaturatedFor(Connection client) {
+        return saturated.getAsBoolean() && !isExempt.test(client.owner().account());
     }
 
-    public void pauseAccountsWhile(Predicate<String> condition) {
-        isPaused = condition;
+    public void exemptFromSaturation(Predicate<String> accounts) {
+        isExempt = accounts;
     }
 
-    /** What the clients of paused accounts may still send to the service. Nothing is released: {@link #resumePublishers} replaces it. */
+    /** What clients may still send to the saturated streaming service. Nothing is released: it is replaced when the saturation ends. */
     ClientMemoryQuota allowance() {
         return allowance;
     }

@@ -300,7 +300,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         boolean isStored = qos > 0 || retain;
         if (match != null
                 && (isStored || match.reachesLog())
-                && gateway.isAccountPaused(connection)
+                && gateway.isSaturatedFor(connection)
                 && !readThrottle.tryCharge(packetBytes)) {
             readThrottle.waitForService();
             return false;

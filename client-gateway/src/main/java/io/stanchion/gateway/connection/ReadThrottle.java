@@ -21,15 +21,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the streaming service is saturated, a request is admitted only within the allowance of its connection, user and account. So light
  * publishers, connects and subscribes need not wait for heavy publishers. Any other request stays in the input buffer of its connection until
- * the saturation ends, where {@link BufferMemoryEvictor} counts it. The same holds while the service has paused a single account.
- * Owned by the connection's event loop.
+ * the saturation ends, where {@link BufferMemoryEvictor} counts it. Owned by the connection's event loop.
  */
 final class ReadThrottle {
     private static final Logger log = LoggerFactory.getLogger(ReadThrottle.class);
 
     private static final long BRIEF_PAUSE_MILLIS = 5;
 
-    /** Per connection, until the allowance is replaced. Its first request may be larger. */
+    /** Per connection, until the saturation ends. Its first request may be larger. */
     private static final int ALLOWANCE_BYTES_MAX = 128 << 10;
 
     /** The heap that a queued request takes besides its payload. */

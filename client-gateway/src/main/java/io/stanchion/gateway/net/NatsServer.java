@@ -471,15 +471,12 @@ public final class NatsServer implements AutoCloseable {
         void await(int left) throws InterruptedException;
     }
 
-    /**
-     * Decides by the name of the account whether heavy publishers are paused. By default, that holds for all accounts while the service is saturated.
-     * Event loops test the condition before each publish to the service. Call {@link #resumePublishers} when it has become false for an account.
-     */
-    public void pauseAccountsWhile(Predicate<String> condition) {
-        state.pauseAccountsWhile(condition);
+    /** The saturated service pauses no client of these accounts. Call {@link #resumePublishers} when there are more of them. */
+    public void exemptFromSaturation(Predicate<String> accounts) {
+        state.exemptFromSaturation(accounts);
     }
 
-    /** Lets the paused publishers try again, with a new allowance unless the streaming service is saturated. */
+    /** Resumes reading from the clients that were paused because the streaming service was saturated. */
     public void resumePublishers() {
         state.resumePublishers();
     }

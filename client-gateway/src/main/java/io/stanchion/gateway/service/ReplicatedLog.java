@@ -41,7 +41,4 @@ public interface ReplicatedLog {
 
     /** Whether the queue is full. Heavy publishers must then be paused until the listener is called. */
     boolean isSaturated();
-
-    /** Calls back, on any thread, each time the log is no longer saturated. */
-    void onSaturationEnded(Runnable listener);
 }

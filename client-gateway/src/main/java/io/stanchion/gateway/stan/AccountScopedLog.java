@@ -113,9 +113,4 @@ record AccountScopedLog(String account, ReplicatedLog log) implements Replicated
     public boolean isSaturated() {
         return log.isSaturated();
     }
-
-    @Override
-    public void onSaturationEnded(Runnable listener) {
-        log.onSaturationEnded(listener);
-    }
 }

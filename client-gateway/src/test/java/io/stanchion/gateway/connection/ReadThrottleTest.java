@@ -212,31 +212,16 @@ class ReadThrottleTest {
     }
 
     @Test
-    void shouldGiveAPausedAccountOneAllowanceAtATimeWhileTheServiceIsNotSaturated() {
-        gateway.pauseAccountsWhile(accounts.global().name()::equals);
-        EmbeddedChannel ann = connect("ann");
-        write(ann, request("a", 1));
-        isSaturated = false;
-        write(ann, request("b", LARGE_BYTES) + request("c", LARGE_BYTES));
-        assertThat(served).containsExactly("a");
-
-        gateway.resumePublishers();
-        ann.runPendingTasks();
-
-        assertThat(served).containsExactly("a", "b");
-    }
-
-    @Test
     void shouldResumeOnlyTheClientsOfAnExemptAccountWhileTheServiceIsSaturated() {
         EmbeddedChannel ann = connect("ann");
         write(ann, request("a", 1) + request("b", LARGE_BYTES) + request("c", LARGE_BYTES));
 
-        gateway.pauseAccountsWhile(accounts.global().name()::equals);
+        gateway.exemptFromSaturation("OTHER"::equals);
         gateway.resumePublishers();
         ann.runPendingTasks();
         assertThat(served).containsExactly("a");
 
-        gateway.pauseAccountsWhile("OTHER"::equals);
+        gateway.exemptFromSaturation(accounts.global().name()::equals);
         gateway.resumePublishers();
         ann.runPendingTasks();
         assertThat(served).containsExactly("a", "b", "c");

@@ -57,9 +57,6 @@ public final class RecordedLog implements StreamLog {
         return isSaturated;
     }
 
-    @Override
-    public void onSaturationEnded(Runnable listener) {}
-
     /** Answers the oldest command that has no answer yet. */
     public void answer(ReplyProto reply) {
         unanswered.remove().accept(reply);

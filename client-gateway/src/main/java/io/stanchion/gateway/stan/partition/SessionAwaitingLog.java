@@ -184,11 +184,6 @@ final class SessionAwaitingLog implements ReplicatedLog {
         return log.isSaturated();
     }
 
-    @Override
-    public void onSaturationEnded(Runnable listener) {
-        log.onSaturationEnded(listener);
-    }
-
     /** Without a session it is released, too, and the state machine refuses it. */
     private final class Publish implements HeldRequests.Request {
         private final ChannelPublication publication;

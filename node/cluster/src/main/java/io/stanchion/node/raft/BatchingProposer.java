@@ -137,11 +137,6 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         return memory.isSaturated();
     }
 
-    @Override
-    public void onSaturationEnded(Runnable listener) {
-        memory.onSaturationEnded(listener);
-    }
-
     /** Bytes of work that is queued or in flight. */
     public long bufferedBytes() {
         return memory.bytes();
@@ -238,11 +233,10 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         boolean moved = receive();
         moved |= send();
         moved |= complete(true);
-        long now = nanoTime.getAsLong();
         if (!moved) {
-            admission.expire(sender, now);
+            admission.expire(sender, nanoTime.getAsLong());
         }
-        memory.updatePausedAccounts(sender, now);
+        memory.updateExemptions();
         return moved;
     }
 

@@ -11,8 +11,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -132,19 +130,11 @@ final class ProposalQueue {
 
     /** The accounts with a share whose items take more memory than this. */
     Set<String> accountsAbove(long memoryBytes) {
-        return accountsWith(share -> share.memoryBytes > memoryBytes);
-    }
-
-    /** The accounts whose messages wait for their window of apply time, and take more memory than the given limit of that account. */
-    Set<String> throttledAccountsAbove(ToLongFunction<String> memoryBytes) {
-        return accountsWith(share -> share.window.isFull()
-                && share == messageShares.get(share.account)
-                && share.memoryBytes > memoryBytes.applyAsLong(share.account));
-    }
-
-    private Set<String> accountsWith(Predicate<Share> condition) {
         sort();
-        return turns.stream().filter(condition).map(share -> share.account).collect(Collectors.toSet());
+        return turns.stream()
+                .filter(share -> share.memoryBytes > memoryBytes)
+                .map(share -> share.account)
+                .collect(Collectors.toSet());
     }
 
     /** Whether to make a batch now, because an item is urgent, was flushed, or has waited for {@link #DELAY_NANOS}. */

@@ -353,9 +353,6 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     }
 
     @Override
-    public void onSaturationEnded(Runnable listener) {}
-
-    @Override
     public long lastInMemory(long channelId, long first, long last) {
         return disk.lastInMemory(first, last);
     }

@@ -148,9 +148,6 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
     }
 
     @Override
-    public void onSaturationEnded(Runnable listener) {}
-
-    @Override
     public void read(long channelId, long first, long last, Sink sink) {
         Long from = runs(channelId).floorKey(first);
         for (ChangeSet.PutRun run : runs(channelId)

@@ -254,7 +254,7 @@ class RetryAndTimeoutTest extends LogFixture {
     @Test
     void shouldBeSaturatedAtTheLimitOfBytesUntilHalfIsDone() {
         AtomicInteger reliefs = new AtomicInteger();
-        log.onSaturationEnded(reliefs::incrementAndGet);
+        log.memory().onResumed(() -> reliefs.addAndGet(log.isSaturated() ? 0 : 1));
         List<TestPublication> all = new ArrayList<>();
         while (!log.isSaturated()) {
             all.add(publish("x".repeat(400)));

@@ -11,7 +11,6 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,71 +183,6 @@ class SlowAccountTest extends LogFixture {
         assertThat(inFlightOf("ANN")).isOne();
     }
 
-    /** The window takes 100 of these messages, and an eighth of the limit about 900. */
-    private void queueSlowMessages() {
-        publishIn("EVE", 1);
-        answerAll(500);
-        publishIn("EVE", 2_100);
-        turn();
-    }
-
-    @Test
-    void shouldPauseOnlyAThrottledAccountBeforeTheLogIsSaturated() {
-        queueSlowMessages();
-        publishIn("ANN", 4_000);
-        turn();
-
-        assertThat(log.isSaturated()).isFalse();
-        assertThat(log.memory().isPaused("EVE")).isTrue();
-        assertThat(log.memory().isPaused("ANN")).isFalse();
-    }
-
-    @Test
-    void shouldResumeAThrottledAccountAtHalfOfItsLimit() {
-        AtomicInteger resumes = new AtomicInteger();
-        log.memory().onAccountResumed(resumes::incrementAndGet);
-        queueSlowMessages();
-
-        IntStream.range(0, 14).forEach(i -> answerAll(500));
-        assertThat(log.memory().isPaused("EVE")).as("600 are queued").isTrue();
-
-        IntStream.range(0, 3).forEach(i -> answerAll(500));
-        assertThat(log.memory().isPaused("EVE")).as("300 are queued").isFalse();
-        assertThat(resumes).hasValue(1);
-    }
-
-    @Test
-    void shouldLetClientsTryAgainEachSecondWhileTheirAccountStaysThrottled() {
-        AtomicInteger resumes = new AtomicInteger();
-        log.memory().onAccountResumed(resumes::incrementAndGet);
-        queueSlowMessages();
-
-        for (int seconds = 1; seconds <= 3; seconds++) {
-            pass(SECOND);
-            answerAll(500);
-            assertThat(resumes).hasValue(seconds);
-        }
-        assertThat(log.memory().isPaused("EVE")).isTrue();
-    }
-
-    @Test
-    void shouldLetAThrottledAccountUseTheWholeLimitWithoutALeader() {
-        queueSlowMessages();
-
-        leader.isKnown = false;
-        turn();
-
-        assertThat(log.memory().isPaused("EVE")).isFalse();
-    }
-
-    @Test
-    void shouldNotPauseThePublishersOfAnAccountForItsSlowJetStreamCommands() {
-        createStreams(3_000);
-        turn();
-
-        assertThat(log.memory().isPaused("EVE")).isFalse();
-    }
-
     @Test
     void shouldExemptAnAccountFromTheSaturationWhenItsOwnWorkHasLeftTheQueue() {
         AtomicInteger exemptions = new AtomicInteger();
@@ -257,14 +191,14 @@ class SlowAccountTest extends LogFixture {
         publishIn("EVE", 8_000);
         publishIn("ANN", 4_000);
         turn();
-        log.memory().onAccountResumed(exemptions::incrementAndGet);
-        assertThat(log.memory().isPaused("ANN")).isTrue();
+        log.memory().onResumed(exemptions::incrementAndGet);
+        assertThat(log.memory().isExempt("ANN")).isFalse();
 
         answerAll(30_000);
 
         assertThat(log.isSaturated()).isTrue();
-        assertThat(log.memory().isPaused("EVE")).isTrue();
-        assertThat(log.memory().isPaused("ANN")).isFalse();
+        assertThat(log.memory().isExempt("EVE")).isFalse();
+        assertThat(log.memory().isExempt("ANN")).isTrue();
         assertThat(exemptions).hasValue(1);
     }
 }

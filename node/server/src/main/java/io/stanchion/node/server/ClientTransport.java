@@ -63,8 +63,7 @@ final class ClientTransport {
             this.gateway = NatsServer.prepare(
                     config.gateway(), accounts, node.replica().log()::isSaturated, node.peers()::isComplete);
         }
-        node.replica().log().onSaturationEnded(gateway::resumePublishers);
-        pauseHeavyAccounts(node.replica().log().memory(), config.accounts().streaming());
+        exemptLightAccounts(node.replica().log().memory(), config.accounts().streaming());
         if (!config.cluster().advertisesPeers()) {
             gateway.hidePeers();
         }
@@ -82,10 +81,10 @@ final class ClientTransport {
     }
 
     /** In the log, the channels of the home account have no account name, and its streams have one. */
-    private void pauseHeavyAccounts(ProposalMemoryQuota memory, String home) {
-        gateway.pauseAccountsWhile(
-                account -> memory.isPaused(account) || (memory.isPaused(QualifiedName.HOME) && account.equals(home)));
-        memory.onAccountResumed(gateway::resumePublishers);
+    private void exemptLightAccounts(ProposalMemoryQuota memory, String home) {
+        gateway.exemptFromSaturation(
+                account -> memory.isExempt(account) && (!account.equals(home) || memory.isExempt(QualifiedName.HOME)));
+        memory.onResumed(gateway::resumePublishers);
     }
 
     private void keepPublishOrder(ClusterPeers peers) {

@@ -148,7 +148,7 @@ final class ExternalStanFrontend implements StanFrontend {
 
     @Override
     public void start() {
-        raftLog.onSaturationEnded(admission::wakeWaiters);
+        raftLog.memory().onResumed(admission::wakeWaiters);
         if (claim != null) {
             nats.deliverOnlyIf(() -> serves); // the first leader of a cluster serves only after its check
             claim.start(() -> leads, this::adjustService);
