@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces {@code max_connections}. If all slots are taken, a new client evicts an unauthenticated client: the oldest one of the network
+ * Limits connections, as for {@code max_connections}. If all slots are taken, a new client evicts an unauthenticated client: the oldest one of the network
  * that has the most. So an attacker who opens connections without logging in evicts its own connections. Eviction also starts when
  * unauthenticated clients exceed their memory limit, because no user can be charged for them yet. Thread-safe.
  */

@@ -29,6 +29,12 @@ public final class MemoryLedger {
         add(byAccount, owner.account(), bytes);
     }
 
+    public void clear() {
+        total = 0;
+        byUser.clear();
+        byAccount.clear();
+    }
+
     private static <K> void add(Map<K, Long> sums, K key, long bytes) {
         sums.merge(key, bytes, Long::sum);
         sums.remove(key, 0L);

@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
+import io.stanchion.fair.TimeBudget;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.raftsm.store.WaitingReader;
@@ -23,13 +24,14 @@ import org.slf4j.LoggerFactory;
  * <p>A query that needs object storage starts again on a third set of threads, so a hanging store delays no other query.
  *
  * <p>Waking a thread costs more than a read from the caches, so the calling thread tries that first. It serves all accounts, so such reads get only
- * half of each slice of time. The rest of a burst takes turns.
+ * half of its time. The rest of a burst takes turns.
  */
 final class LeaderQueryScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderQueryScheduler.class);
 
     private static final long TURN_NANOS = 25_000_000;
-    private static final long SLICE_NANOS = 4_000_000;
+    private static final int CACHED_TIME_PART = 2;
+    private static final long CACHED_BURST_NANOS = 1_000_000;
     private static final long BACKPRESSURE_POLL_MILLIS = 2;
 
     private final LeaderCallContext context;
@@ -44,8 +46,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
     private volatile boolean isClosed;
 
     // Guarded by this.
-    private long sliceStartNanos;
-    private long sliceUsedNanos;
+    private final TimeBudget cachedReads;
 
     @FunctionalInterface
     interface QueryReader {
@@ -58,7 +59,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
      */
     LeaderQueryScheduler(LeaderCallContext context, Predicate<ReceivedCall> cachedReader, QueryReader reader) {
         this.context = context;
-        this.sliceStartNanos = context.nanos();
+        this.cachedReads = new TimeBudget(CACHED_TIME_PART, CACHED_BURST_NANOS, context::nanos);
         this.cachedReader = cachedReader;
         this.reader = reader;
     }
@@ -71,7 +72,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
 
     private boolean tryAnswerAtOnce(ReceivedCall call) {
         long start = context.nanos();
-        if (!hasTime(start) || !call.hasRoomForReply()) {
+        if (!hasTime() || !call.hasRoomForReply()) {
             return false;
         }
         try {
@@ -84,16 +85,12 @@ final class LeaderQueryScheduler implements AutoCloseable {
         }
     }
 
-    private synchronized boolean hasTime(long nowNanos) {
-        if (nowNanos - sliceStartNanos >= SLICE_NANOS) {
-            sliceStartNanos = nowNanos;
-            sliceUsedNanos = 0;
-        }
-        return sliceUsedNanos < SLICE_NANOS / 2;
+    private synchronized boolean hasTime() {
+        return cachedReads.leftNanos() > 0;
     }
 
     private synchronized void charge(long nanos) {
-        sliceUsedNanos += nanos;
+        cachedReads.spend(nanos);
     }
 
     private final class Read implements FairExecutor.ConditionalTask {

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Acks of one subscription, merged into ranges of sequences. Not thread-safe. */
 final class AckRanges {
+    static final int INITIAL_CAPACITY = 4;
+
     private final String ackInbox;
-    private long[] sequences = new long[4];
+    private long[] sequences = new long[INITIAL_CAPACITY];
     private int size;
 
     /** How far the subscriber's prefetch buffer has delivered; null if it has delivered nothing. */
@@ -15,6 +17,11 @@ final class AckRanges {
 
     AckRanges(String ackInbox) {
         this.ackInbox = ackInbox;
+    }
+
+    /** By how many acks the capacity grows if another one is added. */
+    int nextGrowth() {
+        return size == sequences.length ? size : 0;
     }
 
     void add(long sequence) {

@@ -1,6 +1,6 @@
 package io.stanchion.node.delivery;
 
-import io.stanchion.node.raft.TimeBudget;
+import io.stanchion.fair.TimeBudget;
 import java.util.function.LongSupplier;
 
 /** The time that the leader may spend on matching messages with the filters of one account. Owned by the thread {@code leader-term}. */

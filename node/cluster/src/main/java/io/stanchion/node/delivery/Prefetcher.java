@@ -1,6 +1,9 @@
 package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.gateway.core.memory.MemoryLedger;
+import io.stanchion.memory.FairShare;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.AckProto;
@@ -34,10 +37,11 @@ final class Prefetcher {
     /** With more unanswered closes, the oldest is forgotten. Its gateway is probably gone. */
     private static final int CLOSED_MAX = 1_000;
 
+    private static final FairShare USER_SHARE = new FairShare(1);
+
     private final long term;
     private final DeliveryGateways gateways;
-    private final Map<User, Long> bytesByUser = new HashMap<>();
-    private long bytes;
+    private final MemoryLedger taken = new MemoryLedger();
     private long lastNumber;
 
     /** The members whose gateway has a buffer. */
@@ -67,9 +71,6 @@ final class Prefetcher {
     /** Some messages of a buffer. */
     record Held(long first, int messages, int bytes) {}
 
-    /** @param name empty for all clients that did not have to log in */
-    private record User(String account, String name) {}
-
     /** @param term of this leader */
     Prefetcher(long term, DeliveryGateways gateways) {
         this.term = term;
@@ -80,8 +81,8 @@ final class Prefetcher {
     @Nullable
     Buffer tryOpen(Target target, Listener listener) {
         AuthorizedRecipient recipient = target.recipient;
-        User user = new User(
-                target.account, recipient == null ? "" : recipient.login().user());
+        Owner user = Owner.of(
+                target.account, recipient == null ? "" : recipient.login().user(), 0);
         String gateway = hasRoom(user) ? gateways.prefetchNode(target) : null;
         if (gateway == null) {
             return null;
@@ -92,7 +93,7 @@ final class Prefetcher {
                 .setAckInbox(target.ackInbox)
                 .setWindow(target.window)
                 .setInbox(target.inbox)
-                .setAccount(user.account);
+                .setAccount(target.account);
         if (recipient != null) {
             header.setRecipient(recipient.toProto());
         }
@@ -103,8 +104,8 @@ final class Prefetcher {
         return members.contains(member);
     }
 
-    private boolean hasRoom(User user) {
-        return bytesByUser.getOrDefault(user, 0L) < BYTES_MAX - bytes;
+    private boolean hasRoom(Owner user) {
+        return USER_SHARE.availableBytes(taken.ofUser(user), BYTES_MAX - taken.total()) > 0;
     }
 
     /** Passes on the report that came with these acks, if there is one. */
@@ -125,7 +126,7 @@ final class Prefetcher {
     final class Buffer {
         private final long member;
         private final String gateway;
-        private final User user;
+        private final Owner user;
         private final Listener listener;
 
         /** The next frame. */
@@ -139,7 +140,7 @@ final class Prefetcher {
         /** What the next frame adds to the size. */
         private long addedBytes;
 
-        private Buffer(long member, String gateway, User user, PrefetchFrame.Builder frame, Listener listener) {
+        private Buffer(long member, String gateway, Owner user, PrefetchFrame.Builder frame, Listener listener) {
             this.member = member;
             this.gateway = gateway;
             this.user = user;
@@ -221,10 +222,7 @@ final class Prefetcher {
 
         private void charge(long change) {
             size += change;
-            bytes += change;
-            if (bytesByUser.merge(user, change, Long::sum) == 0) {
-                bytesByUser.remove(user);
-            }
+            taken.add(user, change);
         }
     }
 }

@@ -1,7 +1,10 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.memory.FairShare;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.jetstream.StanAcks;
@@ -22,10 +25,21 @@ import java.util.function.Predicate;
  */
 public final class UncommittedAcks implements AckSink, AutoCloseable {
     /**
-     * While the kept calls take more heap, further acks are {@link AckOverflowQuota limited}, and merged until the next poll. They are not held back
+     * While the kept calls take more heap, further acks are {@link #OPEN_BYTES_MAX limited}, and merged until the next poll. They are not held back
      * longer, because the kept calls may wait for the turns of one account only.
      */
     static final int KEPT_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() / 2;
+
+    /** For the acks that are in no call yet, and those beyond {@link #KEPT_BYTES_MAX}. They fit into one frame. */
+    static final int OPEN_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() - KEPT_BYTES_MAX;
+
+    private static final FairShare USER_SHARE = new FairShare(3);
+
+    /** In the worst case, each ack becomes a range of its own. */
+    private static final long ACK_BYTES = 2L * Long.BYTES;
+
+    /** The heap that an inbox takes besides its name. */
+    private static final int INBOX_BYTES = 160;
 
     /** The heap that a kept call takes besides its acks. */
     private static final int CALL_BYTES = 512;
@@ -37,7 +51,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
 
     // Guarded by the lock
     private Map<String, AckRanges> open = new HashMap<>();
-    private final AckOverflowQuota limits = new AckOverflowQuota();
+    private final MemoryLedger taken = new MemoryLedger();
     private final Set<StanAcks> kept = Collections.newSetFromMap(new IdentityHashMap<>());
     private long keptBytes;
     private boolean isFlushing;
@@ -94,7 +108,10 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             AckRanges fold = open.get(ackInbox);
-            if (!limits.tryAdd(user, fold == null ? ackInbox : null)) {
+            long bytes = fold == null
+                    ? bytesOfInbox(ackInbox) + ACK_BYTES * AckRanges.INITIAL_CAPACITY
+                    : ACK_BYTES * fold.nextGrowth();
+            if (bytes > 0 && !tryTake(user, bytes)) {
                 return; // no leader commits acks; the message will be redelivered
             }
             if (fold == null) {
@@ -121,6 +138,21 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         } else if (isFirstOfMany) {
             path.executeSoon(flushNow);
         }
+    }
+
+    /** @param user empty for the clients without a user name, to which only the total applies */
+    private boolean tryTake(String user, long bytes) {
+        Owner owner = Owner.of("", user, 0);
+        long held = user.isEmpty() ? 0 : taken.ofUser(owner) + bytes;
+        boolean isAllowed = USER_SHARE.allows(held, OPEN_BYTES_MAX - taken.total() - bytes);
+        if (isAllowed) {
+            taken.add(owner, bytes);
+        }
+        return isAllowed;
+    }
+
+    private static long bytesOfInbox(String inbox) {
+        return INBOX_BYTES + 2L * inbox.length();
     }
 
     /** Reports to the leader how far a closed prefetch buffer has delivered. */
@@ -218,7 +250,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         open.values().forEach(fold -> acks.addAcks(fold.toProto()));
         open = new HashMap<>();
         if (keptBytes < KEPT_BYTES_MAX) {
-            limits.reset();
+            taken.clear();
         }
         enqueue(acks.build());
     }
@@ -233,7 +265,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private static long heapBytes(StanAcks acks) {
         long bytes = CALL_BYTES + 2L * acks.getAnswered().length();
         for (AckProto ack : acks.getAcksList()) {
-            bytes += AckOverflowQuota.bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
+            bytes += bytesOfInbox(ack.getAckInbox()) + (long) Long.BYTES * ack.getRangesCount();
         }
         return bytes;
     }
@@ -255,7 +287,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
             kept.remove(acks);
             keptBytes -= heapBytes(acks);
             if (open.isEmpty() && keptBytes < KEPT_BYTES_MAX) {
-                limits.reset();
+                taken.clear();
             }
         } finally {
             lock.unlock();

@@ -4,16 +4,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import java.net.InetAddress;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,12 +30,7 @@ final class TlsHandshakeQuota implements TransportSettings.Quota {
     /** A flood can bring connections faster than the event loops begin and close their handshakes. */
     private final Semaphore sockets = new Semaphore(2 * HANDSHAKES_MAX);
 
-    private final Object lock = new Object();
-
-    /** By network, the oldest first; never an empty set. Guarded by the lock, as is their count. */
-    private final Map<Long, Set<Handshake>> unfinished = new LinkedHashMap<>();
-
-    private int count;
+    private final ConnectionSlots unfinished = new ConnectionSlots(HANDSHAKES_MAX, Long.MAX_VALUE);
 
     @Override
     public boolean tryAcquire(Channel connection, InetAddress from) {
@@ -54,53 +44,23 @@ final class TlsHandshakeQuota implements TransportSettings.Quota {
         return true;
     }
 
-    /** Returns the handshake that must be evicted for the new handshake, if any. */
-    private @Nullable Handshake add(Handshake added) {
-        synchronized (lock) {
-            unfinished
-                    .computeIfAbsent(added.network, first -> new LinkedHashSet<>())
-                    .add(added);
-            if (++count <= HANDSHAKES_MAX) {
-                return null;
-            }
-            Handshake oldest = Collections.max(unfinished.values(), Comparator.comparingInt(Set::size))
-                    .iterator()
-                    .next();
-            remove(oldest);
-            return oldest;
-        }
-    }
-
-    private void remove(Handshake removed) {
-        synchronized (lock) {
-            Set<Handshake> ofNetwork = unfinished.get(removed.network);
-            if (ofNetwork != null && ofNetwork.remove(removed)) {
-                count--;
-                if (ofNetwork.isEmpty()) {
-                    unfinished.remove(removed.network);
-                }
-            }
-        }
-    }
-
     /** One connection until it is authenticated or closed. Owned by its event loop. */
     private final class Handshake extends ChannelInboundHandlerAdapter {
         private final Channel connection;
         private final InetAddress from;
-        private final long network;
+        private ConnectionSlots.@Nullable Slot slot;
         private boolean hasEnded;
 
         Handshake(Channel connection, InetAddress from) {
             this.connection = connection;
             this.from = from;
-            this.network = AddressLimitKey.of(from.getAddress());
         }
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            Handshake evicted = hasEnded ? null : add(this);
-            if (evicted != null) {
-                evicted.connection.eventLoop().execute(evicted::abort);
+            if (!hasEnded) {
+                Runnable evict = () -> connection.eventLoop().execute(this::abort);
+                slot = unfinished.tryAcquire(AddressLimitKey.of(from.getAddress()), 0, evict);
             }
             ctx.fireChannelActive();
         }
@@ -132,7 +92,9 @@ final class TlsHandshakeQuota implements TransportSettings.Quota {
         private void end() {
             if (!hasEnded) {
                 hasEnded = true;
-                remove(this);
+                if (slot != null) {
+                    slot.release();
+                }
                 sockets.release();
             }
         }

@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.fair.TimeBudget;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stream.PublishConditions;

@@ -182,7 +182,21 @@ class UncommittedAcksTest {
 
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(1L, 1L);
         book.answerNewLeader(2);
-        assertThat(sent.get(0).getSerializedSize()).isLessThan(AckOverflowQuota.INBOX_BYTES_MAX);
+        assertThat(sent.get(0).getSerializedSize()).isLessThan(UncommittedAcks.OPEN_BYTES_MAX);
+    }
+
+    @Test
+    void shouldLimitTheScatteredAcksOfOneSubscriptionWhileThereIsNoLeader() {
+        isLeaderKnown = false;
+        for (long i = 1; i <= 1_000_000; i++) {
+            book.ack(INBOX, 2 * i, "ann");
+        }
+
+        book.answerNewLeader(2);
+
+        assertThat(sent.get(0).getAcks(0).getRangesCount())
+                .as("two numbers for each ack")
+                .isBetween(2 * 250_000, UncommittedAcks.OPEN_BYTES_MAX / Long.BYTES);
     }
 
     @Test
@@ -192,7 +206,7 @@ class UncommittedAcksTest {
         for (int i = 0; i < 2_000; i++) {
             book.ack(i + "x".repeat(4_000), 1, "eve");
         }
-        for (int i = 1; i <= AckOverflowQuota.ACKS_MAX; i++) {
+        for (int i = 1; i <= UncommittedAcks.OPEN_BYTES_MAX / Long.BYTES; i++) {
             book.ack("flood", i, "eve");
         }
 

@@ -1,4 +1,4 @@
-package io.stanchion.node.raft;
+package io.stanchion.fair;
 
 import java.util.function.LongSupplier;
 
