@@ -69,9 +69,4 @@ public record BatchSettings(
     long inFlightBytesMax() {
         return (long) batchBytesMax * batchesInFlightMax;
     }
-
-    /** The bytes of large messages in flight at which further ones wait while the log is congested. One full batch reaches this limit. */
-    long congestedBytesMax() {
-        return batchBytesMax / 2;
-    }
 }

@@ -252,7 +252,6 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
         if (leaderChanged) {
             leaderChanged = false;
             sender.onLeaderChanged();
-            groupCommit.onLeaderChanged();
             return true;
         }
         sender.checkTimeout();

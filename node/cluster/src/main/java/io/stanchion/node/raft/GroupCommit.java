@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An idle gateway sends at once. While a batch is in flight, and while its publishers are awaited ({@link Linger}), a small amount of work
  * stays in the queue and grows. Large messages also stay there while many bytes are in flight, so that other work can pass them.
- *
- * <p>Nothing can pass them in the log. If three nodes each have 2 MB in flight and the cluster stores 20 MB per second, every request takes 300 ms.
- * More bytes in flight then add delay and no throughput. So the limit shrinks while the log is {@link CongestionDetector congested}.
  */
 final class GroupCommit {
     /** A batch with this fraction (a quarter) of the maximum number of items is large, however few bytes they have. */
@@ -21,13 +18,11 @@ final class GroupCommit {
     private final ProposalQueue waiting;
     private final long pipelinedItems;
     private final Linger linger = new Linger();
-    private final CongestionDetector congestion = new CongestionDetector();
 
     /** For each batch in flight, the oldest first. */
     private final Queue<ApplyTimeLimiter.Charges> unanswered = new ArrayDeque<>();
 
     private long unansweredBytes;
-    private long unansweredLargeBytes;
 
     /** The result of {@link #worthwhileItems} when the working thread became idle. */
     private volatile long wakingItems;
@@ -87,26 +82,16 @@ final class GroupCommit {
         linger.end(batch);
         unanswered.add(charges);
         unansweredBytes += batch.bytes();
-        unansweredLargeBytes += batch.largeBytes();
         return batch;
     }
 
     private @Nullable ProposalItem peek() {
-        boolean hasRoomForLarge = unansweredBytes < settings.inFlightBytesMax()
-                && (!congestion.isCongested() || unansweredLargeBytes < settings.congestedBytesMax());
-        return hasRoomForLarge ? waiting.peek() : waiting.peekSmall();
-    }
-
-    /** The new leader may be farther away. */
-    void onLeaderChanged() {
-        congestion.resetBase();
+        return unansweredBytes < settings.inFlightBytesMax() ? waiting.peek() : waiting.peekSmall();
     }
 
     /** The oldest batch in flight was answered. */
     void onAnswered(LogBatch batch, long now) {
         unansweredBytes -= batch.bytes();
-        unansweredLargeBytes -= batch.largeBytes();
-        congestion.onRoundTrip(batch.ageNanos(now), now);
         unanswered.remove().release(batch.applyMicros());
         if (unanswered.isEmpty()) {
             linger.begin(batch, waiting, now);

@@ -39,7 +39,6 @@ final class LogBatch {
     private @Nullable ChannelPublication latest;
     private int items;
     private long bytes;
-    private long largeBytes;
     private long bufferedBytes;
 
     private long number;
@@ -52,7 +51,6 @@ final class LogBatch {
     void add(ProposalItem item) {
         items++;
         bytes += item.bytes();
-        largeBytes += item.isLarge() ? item.bytes() : 0;
         bufferedBytes += item.bufferedBytes();
         if (item instanceof ProposalItem.Publish publish) {
             if (publish.publication() instanceof StreamPublication ofStream) {
@@ -143,11 +141,6 @@ final class LogBatch {
 
     long bytes() {
         return bytes;
-    }
-
-    /** The part of {@link #bytes} that is in {@link ProposalItem#isLarge large} items. */
-    long largeBytes() {
-        return largeBytes;
     }
 
     /** See {@link ProposalItem#bufferedBytes}. */

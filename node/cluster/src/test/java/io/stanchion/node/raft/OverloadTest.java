@@ -49,19 +49,6 @@ class OverloadTest extends LogFixture {
     }
 
     @Test
-    void shouldKeepOneLargeBatchInFlightWhileRoundTripsAreLongerThanUsual() {
-        log = newLog(BatchSettings.DEFAULTS);
-        for (int i = 0; i < 6; i++) {
-            publish("x".repeat(1_000_000));
-        }
-        turn();
-
-        assertThat(inFlightAfterAnswerIn(200)).as("a distant leader").isEqualTo(2);
-        assertThat(inFlightAfterAnswerIn(150)).as("a round trip of 350 ms").isEqualTo(1);
-        assertThat(inFlightAfterAnswerIn(50)).as("200 ms again").isEqualTo(2);
-    }
-
-    @Test
     void shouldSendALargeMessageWhileSmallOnesKeepTheLogCongested() {
         log = newLog(BatchSettings.DEFAULTS);
         for (int i = 0; i < 1_500; i++) {
@@ -77,23 +64,6 @@ class OverloadTest extends LogFixture {
         }
 
         assertThat(large.answers).hasSize(1);
-    }
-
-    @Test
-    void shouldPipelineLargeMessagesAgainWhenTheLatencyHasRisenForAMinute() {
-        log = newLog(BatchSettings.DEFAULTS);
-        for (int seconds = 0; seconds <= 62; seconds++) {
-            publish("small");
-            turn();
-            assertThat(inFlightAfterAnswerIn(seconds == 0 ? 2 : 1_000)).isZero();
-        }
-        for (int i = 0; i < 4; i++) {
-            publish("x".repeat(1_000_000));
-        }
-        turn();
-
-        assertThat(leader.open()).hasSize(2);
-        assertThat(inFlightAfterAnswerIn(1_200)).as("congestion on top of that").isEqualTo(1);
     }
 
     private int inFlightAfterAnswerIn(int millis) {
