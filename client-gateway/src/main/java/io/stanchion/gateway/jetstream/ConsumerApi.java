@@ -142,7 +142,7 @@ final class ConsumerApi {
 
     /**
      * A deliver subject may change only while it has no listener. The log does not know that, so it refuses the first attempt. It also does so if
-     * a work queue has thousands of filters to compare, because such slow commands must enter the log one at a time.
+     * a work queue has thousands of filters to compare, because a node proposes fewer such slow commands at a time.
      */
     private static void put(ApiCall call, PutConsumerProto.Builder put) {
         call.append(CommandProto.newBuilder().setPutConsumer(put), applied -> {

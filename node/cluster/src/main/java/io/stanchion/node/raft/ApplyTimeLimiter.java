@@ -1,6 +1,5 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.fair.TimeBudget;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stream.PublishConditions;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Limits the apply time that one account has in flight from this node. Entries are applied in order, so that is how long the account can delay all
@@ -23,8 +21,7 @@ import java.util.function.LongSupplier;
  * on the stored state is charged at least a fixed amount. An empty window takes any item: a wrong measurement, as after a pause of the garbage
  * collector, costs a few round trips and stops nobody.
  *
- * <p>A window that is always full keeps apply busy without a break. So slow checks for overlap also have a {@link TimeBudget}. Owned by the thread
- * that works for {@link BatchingProposer}.
+ * <p>Owned by the thread that works for {@link BatchingProposer}.
  */
 final class ApplyTimeLimiter {
     static final long NANOS_MAX = 50_000_000L;
@@ -33,7 +30,7 @@ final class ApplyTimeLimiter {
     private static final int DECAY = 4;
 
     /** Even one short pattern may be compared with all subjects of an account, or with all filters of a work queue. */
-    private static final long OVERLAP_CHECK_NANOS = NANOS_MAX;
+    private static final long OVERLAP_CHECK_NANOS = NANOS_MAX / 8;
 
     /** The filters of a consumer are indexed, and compared with a limited number of others. */
     private static final long CONSUMER_CONFIG_NANOS = NANOS_MAX / 16;
@@ -48,22 +45,8 @@ final class ApplyTimeLimiter {
 
     private static final long COPIED_MESSAGE_NANOS = 10_000;
 
-    /** The budget of one node gets one part in this many of the time. Up to five nodes propose checks. */
-    private static final int OVERLAP_TIME_PART = 8;
-
-    /** Covers the first commands of a process that still loads classes. No check is charged more, so one pause of the leader delays none. */
-    private static final long OVERLAP_BURST_NANOS = 125_000_000L;
-
-    /** This much of each check is not taken from the budget, so that ordinary streams do not use it up. */
-    private static final long OVERLAP_FREE_NANOS = 5_000_000L;
-
-    private final TimeBudget overlapChecks;
     private long itemNanos;
     private long inFlightNanos;
-
-    ApplyTimeLimiter(LongSupplier nanoTime) {
-        overlapChecks = new TimeBudget(OVERLAP_TIME_PART, OVERLAP_BURST_NANOS, nanoTime);
-    }
 
     /** What one batch has taken from the windows. */
     static final class Charges {
@@ -77,9 +60,6 @@ final class ApplyTimeLimiter {
             window.inFlightNanos += nanos;
             charge.expectedNanos += nanos;
             charge.items++;
-            if (hasFullOverlapCheck(item)) {
-                charge.overlapCommand = commands - 1;
-            }
             if (byCommand.size() < commands) {
                 byCommand.add(charge);
             }
@@ -88,12 +68,7 @@ final class ApplyTimeLimiter {
         /** @param applyMicros for each command; empty if they were not measured */
         void release(List<Integer> applyMicros) {
             for (int i = 0; i < applyMicros.size(); i++) {
-                Charge charge = byCommand.get(i);
-                long nanos = TimeUnit.MICROSECONDS.toNanos(applyMicros.get(i));
-                charge.measuredNanos += nanos;
-                if (i == charge.overlapCommand) {
-                    charge.overlapNanos = nanos;
-                }
+                byCommand.get(i).measuredNanos += TimeUnit.MICROSECONDS.toNanos(applyMicros.get(i));
             }
             byWindow.forEach(ApplyTimeLimiter::release);
         }
@@ -103,26 +78,13 @@ final class ApplyTimeLimiter {
         private int items;
         private long expectedNanos;
         private long measuredNanos;
-
-        /** The index of the command with a full check for overlap, or -1. There is at most one, because it fills the window. */
-        private int overlapCommand = -1;
-
-        private long overlapNanos;
     }
 
     boolean isFull() {
         return inFlightNanos >= NANOS_MAX;
     }
 
-    /** Whether this item must wait although the window has room. That takes at most a second. */
-    boolean delays(ProposalItem item) {
-        return hasFullOverlapCheck(item) && overlapChecks.leftNanos() < 0;
-    }
-
     private void release(Charge charge) {
-        if (charge.overlapNanos > OVERLAP_FREE_NANOS) {
-            overlapChecks.spend(Math.min(OVERLAP_BURST_NANOS, charge.overlapNanos - OVERLAP_FREE_NANOS));
-        }
         inFlightNanos -= charge.expectedNanos;
         itemNanos = Math.max(itemNanos / DECAY, charge.measuredNanos / charge.items);
     }
@@ -149,10 +111,6 @@ final class ApplyTimeLimiter {
     private static boolean searches(PublishConditionsOrBuilder conditions) {
         return conditions.getRollup() != Rollup.NONE
                 || !conditions.getExpectedSubject().isEmpty();
-    }
-
-    private static boolean hasFullOverlapCheck(ProposalItem item) {
-        return item instanceof ProposalItem.Command command && hasFullOverlapCheck(command.proto());
     }
 
     private static boolean hasFullOverlapCheck(CommandProto command) {

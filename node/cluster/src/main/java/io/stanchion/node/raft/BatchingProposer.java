@@ -38,7 +38,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     private final CombiningExecutor thread;
     private final Runnable help;
 
-    private final ProposalQueue waiting;
+    private final ProposalQueue waiting = new ProposalQueue();
     private final ProposalMemoryQuota memory;
     private final AdmissionControl admission;
     private final GroupCommit groupCommit;
@@ -63,7 +63,6 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             BiConsumer<String, Throwable> onFault) {
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.waiting = new ProposalQueue(nanoTime);
         this.memory = new ProposalMemoryQuota(settings, waiting);
         this.admission = new AdmissionControl(settings, waiting, memory);
         this.groupCommit = new GroupCommit(settings, waiting);

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,6 @@ final class ProposalQueue {
 
     private final AtomicLong bytes = new AtomicLong();
     private final int hashFactor;
-    private final LongSupplier nanoTime;
 
     // Owned by the consuming thread
     private long delayableTaken;
@@ -60,7 +58,7 @@ final class ProposalQueue {
 
     private final class Share {
         private final String account;
-        private final ApplyTimeLimiter window = new ApplyTimeLimiter(nanoTime);
+        private final ApplyTimeLimiter window = new ApplyTimeLimiter();
         private PerClientQueues flows = new PerClientQueues(hashFactor);
         private long creditBytes = QUANTUM_BYTES;
         private long memoryBytes;
@@ -73,14 +71,12 @@ final class ProposalQueue {
         }
     }
 
-    ProposalQueue(LongSupplier nanoTime) {
-        // A client cannot choose which clients share its flow.
-        this(ThreadLocalRandom.current().nextInt() | 1, nanoTime);
+    ProposalQueue() {
+        this(ThreadLocalRandom.current().nextInt() | 1); // a client cannot choose which clients share its flow
     }
 
     /** @param hashFactor an odd number; it decides which clients share a flow */
-    ProposalQueue(int hashFactor, LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
+    ProposalQueue(int hashFactor) {
         this.hashFactor = hashFactor;
         ofServer = new Share("");
         peeked = ofServer;
@@ -162,7 +158,7 @@ final class ProposalQueue {
         while (passed < turns.size()) {
             peeked = turns.element();
             ProposalItem item = peeked.window.isFull() ? null : next.apply(peeked.flows);
-            if (item == null || peeked.window.delays(item) || isBehindCommand(peeked.account, item)) {
+            if (item == null || isBehindCommand(peeked.account, item)) {
                 passed++;
             } else if (peeked.creditBytes > 0) {
                 return item;

@@ -17,7 +17,7 @@ class ProposalQueueTest {
     private static final long NOW = 0;
 
     /** The clients of these tests share no flows with this factor. */
-    private final ProposalQueue queue = new ProposalQueue(0x9E3779B9, () -> 0);
+    private final ProposalQueue queue = new ProposalQueue(0x9E3779B9);
 
     private static ProposalItem subscribe(long queuedNanos) {
         CommandProto command = CommandProto.newBuilder()

@@ -93,47 +93,21 @@ class SlowAccountTest extends LogFixture {
         }
     }
 
-    /** Answers without letting time pass, until nothing more is proposed. Returns the number of batches. */
-    private int answerCommands(int micros) {
-        int answered = 0;
-        for (turn(); !leader.open().isEmpty(); turn()) {
-            ManualBatchSubmitter.Attempt attempt = leader.last();
-            attempt.answer(attempt.apply().toBuilder().addApplyMicros(micros).build());
-            answered++;
-        }
-        return answered;
-    }
+    @ParameterizedTest
+    @CsvSource({"1000, 8", "60000, 1"})
+    void shouldProposeNewStreamsOneAtATimeOnlyAfterSlowOnes(int micros, int proposed) {
+        createStreams(1);
+        turn();
+        ManualBatchSubmitter.Attempt first = leader.last();
+        first.answer(first.apply().toBuilder().addApplyMicros(micros).build());
+        turn();
 
-    @Test
-    void shouldGiveSlowChecksForOverlapAnEighthOfTheTime() {
-        createStreams(100);
-        assertThat(answerCommands(92_500)).as("the burst").isEqualTo(2);
+        createStreams(16);
+        turn();
 
-        for (int i = 0; i < 3; i++) {
-            pass(399 * MILLI);
-            assertThat(leader.open()).isEmpty();
-            pass(MILLI);
-            assertThat(answerCommands(55_000)).isOne();
-        }
-        publishIn("EVE", 1);
-        assertThat(inFlightOf("EVE")).isOne();
-    }
-
-    @Test
-    void shouldNotDelayOrdinaryStreams() {
-        createStreams(100);
-
-        assertThat(answerCommands(5_000)).isEqualTo(100);
-    }
-
-    @Test
-    void shouldDelayACheckForAtMostASecond() {
-        createStreams(3);
-        assertThat(answerCommands(20_000_000)).isEqualTo(2);
-
-        pass(SECOND);
-
-        assertThat(answerCommands(100)).isOne();
+        assertThat(leader.open())
+                .flatMap(attempt -> attempt.batch.getCommandsList())
+                .hasSize(proposed);
     }
 
     @Test
@@ -151,14 +125,14 @@ class SlowAccountTest extends LogFixture {
         assertThat(leader.attempts).hasSize(1);
         assertThat(leader.last().batch.getCommandsList())
                 .extracting(CommandProto::getCommandCase)
-                .containsExactly(
-                        CommandProto.CommandCase.TICK,
-                        CommandProto.CommandCase.STREAM,
-                        CommandProto.CommandCase.APPEND);
+                .startsWith(CommandProto.CommandCase.TICK)
+                .endsWith(CommandProto.CommandCase.APPEND)
+                .filteredOn(CommandProto.CommandCase.STREAM::equals)
+                .hasSize(8);
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 1, 10", "false, 10000, 1", "true, 1, 1"})
+    @CsvSource({"false, 1, 10", "false, 10000, 1", "true, 1, 8"})
     void shouldHoldBackABurstOfConsumersThatAreLargeOrFullyChecked(
             boolean isFullyChecked, int filterBytes, int proposed) {
         PutConsumerProto.Builder put = PutConsumerProto.newBuilder()

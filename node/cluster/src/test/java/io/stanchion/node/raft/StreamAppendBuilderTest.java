@@ -221,7 +221,7 @@ class StreamAppendBuilderTest {
         } else {
             message.conditions = rollup;
         }
-        ApplyTimeLimiter window = new ApplyTimeLimiter(() -> 0);
+        ApplyTimeLimiter window = new ApplyTimeLimiter();
         ApplyTimeLimiter.Charges inFlight = new ApplyTimeLimiter.Charges();
 
         for (int i = 0; i < 300; i++) {
@@ -233,7 +233,7 @@ class StreamAppendBuilderTest {
 
     @Test
     void shouldKeepAMessageBehindAThrottledPurgeOfItsStream() {
-        ProposalQueue queue = new ProposalQueue(() -> 0);
+        ProposalQueue queue = new ProposalQueue();
         CommandProto.Builder command = CommandProto.newBuilder();
         command.getStreamBuilder().setAccount("A").setName("S").setPurge(PurgeProto.getDefaultInstance());
         ProposalItem purge = new ProposalItem.Command("", command.build(), false, 1, reply -> {});
