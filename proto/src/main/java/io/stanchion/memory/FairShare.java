@@ -4,7 +4,7 @@ package io.stanchion.memory;
  * A dynamic threshold: a holder may have {@code factor} times as much of a pool as remains free. So a holder that is alone can have most of the
  * pool, but always leaves room for the next one. For example, with a factor of 3 and 64 MB, the first holder gets 48 MB and the second 12 MB.
  *
- * <p>Apply refuses requests by this rule, so a change of the arithmetic needs a feature level.
+ * <p>Apply refuses requests by this rule, so its arithmetic is part of the data format.
  */
 public record FairShare(int factor) {
     public boolean allows(long heldBytes, long freeBytes) {

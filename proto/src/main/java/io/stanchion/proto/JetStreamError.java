@@ -17,8 +17,6 @@ public enum JetStreamError {
     ACCOUNT_RESOURCES_EXCEEDED(10002, 0, 400, "resource limits exceeded for account"),
     BAD_REQUEST(10003, 0, 400, "bad request"),
     NOT_SUPPORTED(10003, 1, 400, "{} is not supported by this server"),
-    UPGRADE_UNFINISHED(
-            10003, 60, 400, "{} is not available until all nodes run a version that has it; finish the upgrade"),
     NO_PEERS(10005, 0, 400, "no suitable peers for placement"),
     UNKNOWN_PREFERRED_SERVER(10005, 1, 400, "preferred server {} not known"),
     PLACEMENT_NOT_MATCHED(10005, 2, 400, "no suitable peers for placement, {}"),

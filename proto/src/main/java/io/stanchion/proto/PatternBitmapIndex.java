@@ -51,8 +51,8 @@ final class PatternBitmapIndex {
         }
     }
 
-    /** Returns the bit of this pattern. */
-    int add(String[] tokens) {
+    /** The n-th pattern gets bit n - 1. */
+    void add(String[] tokens) {
         int bit = size++;
         while (positions.size() < tokens.length) {
             positions.add(new Position());
@@ -65,7 +65,6 @@ final class PatternBitmapIndex {
             }
         }
         positions.get(tokens.length - 1).ending.set(bit, !endsWithFullWildcard(tokens));
-        return bit;
     }
 
     /** The number of tokens in the longest pattern. */

@@ -66,7 +66,7 @@ public final class StreamSources {
         return config.getDirect() || config.getSourcing();
     }
 
-    /** Before feature level 7 and in older versions of nats-server, a stream with sources got the default duplicate window too. */
+    /** In older versions of nats-server, a stream with sources got the default duplicate window too. */
     public static StreamConfig withFormerDefaults(StreamConfig config, JetStreamSettings settings) {
         if (config.getSourcesCount() == 0 || config.getDuplicateWindowNanos() != 0) {
             return config;

@@ -151,7 +151,7 @@ public final class SubjectFilter {
 
     /**
      * About how often {@link #matches} reads a subject: one binary search for each set of positions at which patterns have wildcards. Apply decides
-     * by this number, so changing it needs a new feature level.
+     * by this number, so it is part of the data format.
      */
     public int comparisons() {
         return comparisons;

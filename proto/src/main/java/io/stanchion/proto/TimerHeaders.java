@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * The headers of a message that are about its TTL or a schedule. As in nats-server, names are case-sensitive, and the first header of a name
- * counts. Apply decides by this class, so a change of its results needs a new feature level. Immutable.
+ * counts. Apply decides by this class, so its results are part of the data format. Immutable.
  */
 public final class TimerHeaders {
     public static final String TTL = "Nats-TTL";

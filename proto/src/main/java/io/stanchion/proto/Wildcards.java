@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The pattern {@code a.>.b} is malformed. The methods for {@code byte[]} serve permissions and channel limits, and read it as {@code a.>}, so
  * that it cannot evade a deny rule. The others serve streams, where this {@code >} is an ordinary token.
  *
- * <p>Apply decides by these rules, so another result needs a new feature level, even for a malformed pattern.
+ * <p>Apply decides by these rules, so another result changes the data format, even for a malformed pattern.
  */
 public final class Wildcards {
     private static final byte SEPARATOR = '.';

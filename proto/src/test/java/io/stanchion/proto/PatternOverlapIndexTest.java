@@ -51,10 +51,8 @@ class PatternOverlapIndexTest {
         List<String> added = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             String next = "*." + random.nextInt(100) + "." + randomPattern();
-            List<String> overlapping = added.stream()
-                    .filter(own -> Wildcards.overlap(own, next))
-                    .sorted()
-                    .toList();
+            List<String> overlapping =
+                    added.stream().filter(own -> Wildcards.overlap(own, next)).toList();
 
             assertThat(set.findOverlap(next)).as(next).isEqualTo(overlapping.isEmpty() ? "" : overlapping.get(0));
             set.add(next);
@@ -68,36 +66,9 @@ class PatternOverlapIndexTest {
 
         assertThat(set.overlapsAny(many(i -> "orders.x" + i + ".*"))).isFalse();
         assertThat(set.isExhausted()).isFalse();
-        assertThat(set.overlapsAny(many(i -> "*." + "x".repeat(100) + i))).isFalse();
+        assertThat(set.overlapsAny(Collections.nCopies(30_000, "*.other.subject")))
+                .isFalse();
         assertThat(set.isExhausted()).isTrue();
-    }
-
-    /** Replicas of different versions must refuse the same configuration. */
-    @ParameterizedTest
-    @CsvSource(textBlock = """
-            *.unknown, 19488, false
-            *.unknown, 19489, true
-            *.unknöwn, 18369, false
-            *.unknöwn, 18370, true
-            """)
-    void shouldCountTheStepsOfComparingEachPair(String other, int searches, boolean isExhausted) {
-        PatternOverlapIndex set =
-                PatternOverlapIndex.of(many(i -> "a." + (10_000 + i)).subList(0, 100));
-
-        // Each search takes 9 + 32 + 1 + 100 * (7 + 9) = 1 642 steps, and 100 more for one more byte.
-        assertThat(set.overlapsAny(Collections.nCopies(searches, other))).isFalse();
-
-        assertThat(set.isExhausted()).isEqualTo(isExhausted);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"118959, false", "118960, true"})
-    void shouldCountTheStepsAlongLiteralsAndWildcards(int searches, boolean isExhausted) {
-        PatternOverlapIndex set = PatternOverlapIndex.of(List.of("abc.de.f", "*.de.g"));
-
-        assertThat(set.overlapsAny(Collections.nCopies(searches, "abc.de.x"))).isFalse();
-
-        assertThat(set.isExhausted()).isEqualTo(isExhausted);
     }
 
     /** One for the pattern, one for each token up to the first wildcard, and then one more than the longest pattern of the set has tokens. */
@@ -109,18 +80,6 @@ class PatternOverlapIndexTest {
         assertThat(set.limitLookups(lookups).findOverlap(other)).isEmpty();
         assertThat(set.isExhausted()).isFalse();
         assertThat(set.limitLookups(lookups - 1).findOverlap(other)).isEmpty();
-        assertThat(set.isExhausted()).isTrue();
-    }
-
-    @Test
-    void shouldCompareInAlphabeticalOrderUntilTheStepsAreUsedUp() {
-        PatternOverlapIndex set = PatternOverlapIndex.of(List.of("z.*", "y.*"));
-        for (int i = 0; i < 10_000; i++) {
-            set.add("a" + i);
-        }
-
-        assertThat(set.findOverlap("*.x")).isEqualTo("y.*");
-        assertThat(set.findOverlap("*." + "x".repeat(4_000))).isEmpty();
         assertThat(set.isExhausted()).isTrue();
     }
 }

@@ -10,7 +10,6 @@ import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,10 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pauses, priority groups, resets, changes of {@code max_deliver}, and acks for an earlier consumer with the same name. */
 final class ConsumerControlTest extends JetStreamConsumerFixture {
-    @BeforeEach
-    void upgrade() {
-        leader.apply(StreamLog.upgrade());
-    }
 
     /** As {@link #after}, with only the inbox and the sequence or the status code. */
     private List<String> arrived(long millis) {

@@ -54,7 +54,6 @@ public final class DeadLetterSimulation {
         retention = List.of(Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE)
                 .get(random.nextInt(3));
         leader = new JetStreamLeader(log, this::receive);
-        leader.apply(StreamLog.upgrade());
         leader.apply(StreamLog.command(
                 StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
         create("C", JetStreamConsumerFixture.explicit().setMaxDeliver(2).setDeadLetterSubject("dead.>"));

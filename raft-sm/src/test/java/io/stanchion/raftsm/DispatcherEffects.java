@@ -23,8 +23,6 @@ public final class DispatcherEffects {
             leader.onMoved(moved.formerMembers(), moved.consumer());
         } else if (effect instanceof Effect.MessagesChanged changed) {
             leader.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
-        } else if (effect instanceof Effect.FeatureLevelRaised raised) {
-            leader.onFeatureLevel(raised.level());
         } else if (effect instanceof Effect.MessagesResent resent) {
             leader.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());
         } else if (effect instanceof Effect.ChannelDeleted deleted) {

@@ -18,7 +18,6 @@ class InterestRetentionTest {
 
     @BeforeEach
     void createStream() {
-        log.apply(StreamLog.upgrade());
         log.apply(StreamLog.command(StreamCommand.newBuilder()
                 .setCreate(StreamLog.streamConfig().setRetention(StreamConfig.Retention.INTEREST))));
     }

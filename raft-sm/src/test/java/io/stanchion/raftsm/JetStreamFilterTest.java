@@ -77,7 +77,7 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
         List<String> filters =
                 IntStream.range(0, 200).mapToObj(i -> "s." + 2 * i + ".*").toList();
         put(explicit().addAllFilterSubjects(filters));
-        String tail = "." + "x".repeat(500);
+        String tail = "." + "x".repeat(2_000);
 
         publish(IntStream.range(0, 400).mapToObj(i -> "s." + i + tail).toArray(String[]::new));
         leader.apply(CommandProto.newBuilder()

@@ -12,17 +12,12 @@ import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Order per key. The key a has the messages 1, 3 and 5, and the key b has 2 and 4. */
 class KeyOrderTest extends JetStreamConsumerFixture {
-    @BeforeEach
-    void upgrade() {
-        leader.apply(StreamLog.upgrade());
-    }
 
     private static ConsumerConfig.Builder ordered() {
         return explicit().addOrderKey(2);

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.record.MachineRecord;
+import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Nodes of the last release and of this version run in one cluster during an upgrade. So a field of the log or of a stored row never changes, and a
- * new one needs a new {@link FeatureLevel}. The file has the level and the fields of the last release.
+ * new one needs a new {@link FeatureLevel}. The file has the level and the fields of the last release. Until the first release, it describes this build: a change
+ * of the fields raises the {@link DataFormat}, and writes the file again.
  */
 class LogFormatTest {
     private static final Path RELEASED = Path.of("src/test/resources/released-log-format.txt");
@@ -63,8 +65,7 @@ class LogFormatTest {
         assertThat(present()).as("fields of the last release stay as they are").containsAll(released);
         if (FeatureLevel.known() == releasedLevel) {
             assertThat(added)
-                    .as("older nodes ignore these fields; add a version to FeatureLevel, and write them only when the"
-                            + " cluster has that level")
+                    .as("older nodes ignore these fields; see \"Changing the log or apply\" in CONTRIBUTING.md")
                     .isEmpty();
         }
     }

@@ -9,8 +9,6 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.MemoryCost;
-import io.stanchion.raftsm.command.RaiseFeatureLevel;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -131,10 +129,6 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
         return bytes;
     }
 
-    private void raiseLevel() {
-        leader.apply(new RaiseFeatureLevel(FeatureLevel.MANY_CONSUMERS, "0.1.0").toProto());
-    }
-
     @Test
     void shouldHaveRoomForAHundredThousandConsumersInAThirdOfFourGigabytes() {
         createStream(StreamConfig.Retention.LIMITS);
@@ -144,9 +138,6 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
                 .setMaxDeliver(-1)
                 .setMaxAckPending(1_000)
                 .setMaxWaiting(512));
-        assertThat(chargeAlsoAfterRestart() - stream).isGreaterThan(18_000);
-
-        raiseLevel();
 
         long all = 10_000 * stream + 100_000 * (chargeAlsoAfterRestart() - stream);
         MemoryBudget budget = new MemoryBudget();
@@ -156,7 +147,6 @@ final class ManyConsumersTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldChargeExhaustedMessagesWhileAConsumerMayHaveAny() {
-        raiseLevel();
         create(explicit());
         long plain = log.state().budget().bytes();
         put(explicit().setMaxDeliver(1));

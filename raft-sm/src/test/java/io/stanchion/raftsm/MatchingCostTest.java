@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -25,8 +24,7 @@ final class MatchingCostTest extends JetStreamConsumerFixture {
                         .toList());
     }
 
-    private void createWithCostlyFilters(Retention retention, int level) {
-        leader.apply(StreamLog.upgradeTo(level));
+    private void createWithCostlyFilters(Retention retention) {
         createStream(retention);
         assertThat(leader.apply(StreamLog.put("MANY", withCostlyFilters("MANY")))
                         .getConsumer()
@@ -44,10 +42,10 @@ final class MatchingCostTest extends JetStreamConsumerFixture {
         }
     }
 
-    @ParameterizedTest(name = "level {0}, subjects of \"{1}\": {2}")
-    @CsvSource({"12, a., 0", "13, aa, 0", "13, a., 6"})
-    void shouldLeaveMessagesWithManyTokensToTheSweep(int level, String part, int left) {
-        createWithCostlyFilters(Retention.INTEREST, level);
+    @ParameterizedTest(name = "subjects of \"{0}\": {1}")
+    @CsvSource({"aa, 0", "a., 6"})
+    void shouldLeaveMessagesWithManyTokensToTheSweep(String part, int left) {
+        createWithCostlyFilters(Retention.INTEREST);
 
         publish(subjects("s." + part.repeat(28), 10).toArray(String[]::new));
         assertThat(log.content().messages()).isEqualTo(left);
@@ -58,7 +56,6 @@ final class MatchingCostTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldChargeLittleForFiltersWithTheirWildcardsInTheSamePlaces() {
-        leader.apply(StreamLog.upgrade());
         createStream(Retention.INTEREST);
         put(explicit().addAllFilterSubjects(subjects("s.*.f", 1024)));
 
@@ -68,10 +65,10 @@ final class MatchingCostTest extends JetStreamConsumerFixture {
         assertThat(log.content().messages()).isOne();
     }
 
-    @ParameterizedTest(name = "level {0}, {1} bytes: {2}")
-    @CsvSource({"12, 3984, 0", "13, 3983, 0", "13, 3984, 1"})
-    void shouldKeepAMessageWhoseSubjectCostsTooMuchUntilTheFiltersAreGone(int level, int bytes, int kept) {
-        createWithCostlyFilters(Retention.INTEREST, level);
+    @ParameterizedTest(name = "{0} bytes: {1}")
+    @CsvSource({"3983, 0", "3984, 1"})
+    void shouldKeepAMessageWhoseSubjectCostsTooMuchUntilTheFiltersAreGone(int bytes, int kept) {
+        createWithCostlyFilters(Retention.INTEREST);
 
         publish(("s." + LONG_TOKEN).substring(0, bytes));
         sweep();
@@ -83,7 +80,7 @@ final class MatchingCostTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldNotTakeSuchAMessageFromAWorkQueueWhenAnotherConsumerHasPassedIt() {
-        createWithCostlyFilters(Retention.WORKQUEUE, FeatureLevel.TOKEN_COSTS);
+        createWithCostlyFilters(Retention.WORKQUEUE);
         put(explicit().setFilterSubject("s.*"));
         publish("s." + LONG_TOKEN, "s.c", "s.a." + LONG_TOKEN, "s.c");
         pull("i", batch(3));

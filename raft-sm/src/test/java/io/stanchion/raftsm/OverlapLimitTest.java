@@ -1,7 +1,5 @@
 package io.stanchion.raftsm;
 
-import static io.stanchion.raftsm.model.OverlapLimit.FULL;
-import static io.stanchion.raftsm.model.OverlapLimit.QUICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.JetStreamError;
@@ -12,20 +10,17 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.model.ConsumerConfigRules;
-import io.stanchion.raftsm.model.OverlapLimit;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A new pattern differs from many stored ones only in the last of 244 tokens. */
 final class OverlapLimitTest extends JetStreamConsumerFixture {
     private static final String MIDDLE = ".*" + ".a".repeat(240);
 
-    @BeforeEach
-    void beginAtTheLevelWithoutTheLimit() {
-        leader.apply(StreamLog.upgradeTo(FeatureLevel.OVERLAP_LOOKUPS - 1));
+    private enum Check {
+        QUICK,
+        FULL
     }
 
     private static List<String> deepPatterns(int owner) {
@@ -59,16 +54,18 @@ final class OverlapLimitTest extends JetStreamConsumerFixture {
         return explicit().setDurableName(name).addAllFilterSubjects(filters);
     }
 
-    private ConsumerCommandReply replyTo(ConsumerConfig.Builder config, OverlapLimit limit) {
+    private ConsumerCommandReply replyTo(ConsumerConfig.Builder config, Check check) {
         CommandProto.Builder command = StreamLog.put(config.getDurableName(), config).toBuilder();
-        command.getPutConsumerBuilder().setFullOverlapCheck(limit == FULL);
+        command.getPutConsumerBuilder().setFullOverlapCheck(check == Check.FULL);
         return leader.apply(command.build()).getConsumer();
     }
 
     private void createWorkQueue(int consumers) {
         createStream(StreamConfig.Retention.WORKQUEUE);
+        assertThat(replyTo(consumer("OLD", endingIn("old")), Check.QUICK).getCreated())
+                .isTrue();
         for (int i = 0; i < consumers; i++) {
-            assertThat(replyTo(consumer("C" + i, deepPatterns(i)), QUICK).getCreated())
+            assertThat(replyTo(consumer("C" + i, deepPatterns(i)), Check.FULL).getCreated())
                     .isTrue();
         }
     }
@@ -79,12 +76,10 @@ final class OverlapLimitTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldRefuseOnlyNewSubjectsWhoseCheckReadsTooManyTokens() {
+        assertThat(errorOfNewStream("OLD", endingIn("old"))).isEmpty();
         for (int i = 0; i < 10; i++) {
             assertThat(errorOfNewStream("S" + i, deepPatterns(i))).isEmpty();
         }
-        assertThat(errorOfNewStream("OLD", endingIn("old"))).isEmpty();
-
-        leader.apply(StreamLog.upgrade());
 
         assertThat(errorOfNewStream("NEW", endingIn("new"))).contains("too many subjects to compare");
         assertThat(errorOfUpdate(stream("OLD", endingIn("new")))).contains("too many subjects to compare");
@@ -95,24 +90,19 @@ final class OverlapLimitTest extends JetStreamConsumerFixture {
     @Test
     void shouldRefuseOnlyNewFiltersWhoseCheckReadsTooManyTokens() {
         createWorkQueue(10);
-        assertThat(replyTo(consumer("OLD", endingIn("old")), QUICK).getCreated())
-                .isTrue();
 
-        leader.apply(StreamLog.upgrade());
-
-        ConsumerCommandReply refusal = replyTo(consumer("NEW", endingIn("new")), FULL);
+        ConsumerCommandReply refusal = replyTo(consumer("NEW", endingIn("new")), Check.FULL);
         assertThat(refusal.getError()).isEqualTo(ConsumerConfigRules.TOO_MANY_FILTERS);
         assertThat(refusal.getNeedsFullOverlapCheck()).isFalse();
-        assertThat(replyTo(consumer("OLD", endingIn("old")).setMaxDeliver(7), QUICK)
+        assertThat(replyTo(consumer("OLD", endingIn("old")).setMaxDeliver(7), Check.QUICK)
                         .hasError())
                 .isFalse();
-        assertThat(replyTo(consumer("SHORT", List.of("s.*.short")), FULL).getCreated())
+        assertThat(replyTo(consumer("SHORT", List.of("s.*.short")), Check.FULL).getCreated())
                 .isTrue();
     }
 
     @Test
     void shouldCompareWithAllChannelsOrRefuse() {
-        leader.apply(StreamLog.upgrade());
         for (int i = 0; i < 100; i++) {
             leader.apply(CommandProto.newBuilder()
                     .setCreateChannel(
@@ -131,11 +121,28 @@ final class OverlapLimitTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldAskForAFullCheckIfTheQuickOneCannotDecide() {
-        leader.apply(StreamLog.upgrade());
         createWorkQueue(1);
 
-        assertThat(replyTo(consumer("NEW", endingIn("new")), QUICK).getNeedsFullOverlapCheck())
+        assertThat(replyTo(consumer("NEW", endingIn("new")), Check.QUICK).getNeedsFullOverlapCheck())
                 .isTrue();
-        assertThat(replyTo(consumer("NEW", endingIn("new")), FULL).getCreated()).isTrue();
+        assertThat(replyTo(consumer("NEW", endingIn("new")), Check.FULL).getCreated())
+                .isTrue();
+    }
+
+    /** Each half takes about 100 000 lookups. */
+    @Test
+    void shouldCountTheLookupsForStreamsAndChannelsTogether() {
+        for (int i = 0; i < 3; i++) {
+            assertThat(errorOfNewStream("S" + i, deepPatterns(i))).isEmpty();
+        }
+        assertThat(errorOfNewStream("FIRST", endingIn("first"))).isEmpty();
+        for (int i = 0; i < 400; i++) {
+            String channel = StreamLog.ACCOUNT + "/s.c" + ".a".repeat(241) + "." + i;
+            leader.apply(CommandProto.newBuilder()
+                    .setCreateChannel(CreateChannelProto.newBuilder().setChannel(channel))
+                    .build());
+        }
+
+        assertThat(errorOfNewStream("SECOND", endingIn("second"))).contains("too many channels to compare");
     }
 }

@@ -10,11 +10,9 @@ import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The dead letters of a JetStream consumer, with a manual clock. */
@@ -26,7 +24,6 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     }
 
     private void deliverOne(Retention retention) {
-        leader.apply(StreamLog.upgrade());
         createStream(retention);
         put(failing());
         publish("s.a");
@@ -45,8 +42,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     }
 
     /** Message 1 is only left as a dead letter. */
-    private void failAndDeleteOne(ConsumerConfig.Builder config, int level) {
-        leader.apply(StreamLog.upgradeTo(level));
+    private void failAndDeleteOne(ConsumerConfig.Builder config) {
         createStream(Retention.LIMITS);
         dead.put(leader, DeadLetterStream.config());
         put(config);
@@ -89,7 +85,6 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     @ParameterizedTest
     @EnumSource(names = {"NAK", "TERM", "PROGRESS"})
     void shouldIgnoreALateAnswerToADeliveryFromBeforeTheResend(ConsumerAck.Kind kind) {
-        leader.apply(StreamLog.upgrade());
         create(failing().setMaxDeliver(1));
         dead.put(leader, DeadLetterStream.config());
         pull("i", batch(1));
@@ -125,12 +120,11 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     /** Its subject and that of its dead letter are long. */
     private void terminateCostlyMessage(Retention ofTarget) {
-        terminateCostlyMessages(ofTarget, 1, FeatureLevel.known());
+        terminateCostlyMessages(ofTarget, 1);
     }
 
-    private void terminateCostlyMessages(Retention ofTarget, int count, int level) {
+    private void terminateCostlyMessages(Retention ofTarget, int count) {
         String tail = ".xxxxxxx".repeat(130);
-        leader.apply(StreamLog.upgradeTo(level));
         createStream(Retention.INTEREST);
         dead.put(leader, DeadLetterStream.config().setRetention(ofTarget));
         put(failing().setDeadLetterSubject("dead" + tail));
@@ -164,17 +158,16 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
         assertThat(log.content().messages()).isOne();
     }
 
-    @ParameterizedTest(name = "level {0}")
-    @CsvSource({"13, too many filters to compare", "14, to search at once"})
-    void shouldStopCountingTheFiltersOfATargetAfterManyRefusals(int level, String lastError) {
-        terminateCostlyMessages(Retention.INTEREST, 64, level);
+    @Test
+    void shouldStopCountingTheFiltersOfATargetAfterManyRefusals() {
+        terminateCostlyMessages(Retention.INTEREST, 64);
         addCostlyFilters("DEAD");
         leader.runUntilIdle();
         commit();
 
         dead.propose(leader, 64).run();
 
-        assertThat(dead.lastError).contains(lastError);
+        assertThat(dead.lastError).contains("to search at once");
         assertThat(log.content().messages()).isEqualTo(64);
     }
 
@@ -279,7 +272,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldDeliverADeletedMessageFromItsOffloadedLetterAfterAFailover() {
-        failAndDeleteOne(failing(), FeatureLevel.known());
+        failAndDeleteOne(failing());
         var older = leader.beginReport();
         assertThat(dead.resend(leader).getResent()).isOne();
         older.accept(true);
@@ -299,7 +292,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldLetADeletedMessageWaitForItsKey() {
-        failAndDeleteOne(failing().addOrderKey(2), FeatureLevel.known());
+        failAndDeleteOne(failing().addOrderKey(2));
         publish("s.a", "s.a");
         pull("i", batch(10));
         assertThat(after(0)).singleElement().asString().startsWith("i 2 ");
@@ -314,7 +307,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldDropAResentMessageWhoseLetterIsDeletedToo() {
-        failAndDeleteOne(failing(), FeatureLevel.known());
+        failAndDeleteOne(failing());
         dead.resend(leader);
         dead.delete(leader, 1);
         pull("i", batch(1));
@@ -325,7 +318,7 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldWaitForAnAckWhenTooManyMessagesAreReadFromLetters() {
-        failAndDeleteOne(failing(), FeatureLevel.known());
+        failAndDeleteOne(failing());
         for (int sequence = 2; sequence <= 256; sequence++) {
             failAndDelete(sequence);
         }
@@ -346,18 +339,10 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldSkipALetterThatTheFilterExcludes() {
-        failAndDeleteOne(failing(), FeatureLevel.known());
+        failAndDeleteOne(failing());
         put(failing().setFilterSubject("s.b"));
 
         assertThat(dead.resend(leader).getMissingCount()).isOne();
-    }
-
-    @Test
-    void shouldSkipALetterWhoseOriginalIsDeletedAtAnEarlierFeatureLevel() {
-        failAndDeleteOne(failing(), FeatureLevel.LETTER_REFERENCES - 1);
-
-        assertThat(dead.resend(leader).getMissingCount()).isOne();
-        assertThat(after(0)).isEmpty();
     }
 
     @Test
@@ -413,19 +398,5 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
 
         assertThat(dead.letters).singleElement().matches(letter -> letter.sequence() == 2);
         assertThat(leader.info("C").getNumAckPending()).isZero();
-    }
-
-    @Test
-    void shouldBeginWhenTheFeatureLevelIsRaised() {
-        create(failing());
-        dead.put(leader, DeadLetterStream.config());
-        pull("i", batch(2));
-        after(0);
-        ack(ConsumerAck.Kind.TERM, 1, 0);
-        leader.apply(StreamLog.upgrade());
-        ack(ConsumerAck.Kind.TERM, 2, 0);
-        moveLetters();
-
-        assertThat(dead.letters).singleElement().matches(letter -> letter.sequence() == 2);
     }
 }

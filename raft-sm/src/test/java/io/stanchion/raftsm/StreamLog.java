@@ -10,7 +10,6 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.RaiseFeatureLevelProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
@@ -25,7 +24,6 @@ import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StreamContent;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -100,17 +98,6 @@ public final class StreamLog {
     public static CommandProto reset(String name, long sequence) {
         return command(StreamCommand.newBuilder()
                 .setResetConsumer(ResetConsumerProto.newBuilder().setName(name).setSequence(sequence)));
-    }
-
-    public static CommandProto upgrade() {
-        return upgradeTo(FeatureLevel.known());
-    }
-
-    public static CommandProto upgradeTo(int level) {
-        return CommandProto.newBuilder()
-                .setRaiseFeatureLevel(
-                        RaiseFeatureLevelProto.newBuilder().setLevel(level).setVersion(FeatureLevel.versionOf(level)))
-                .build();
     }
 
     public MachineState state() {

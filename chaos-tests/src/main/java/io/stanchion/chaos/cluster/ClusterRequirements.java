@@ -114,11 +114,8 @@ public record ClusterRequirements(int nodes, Set<Part> parts, List<String> setti
         if (has(Part.ROUTE) || settings.contains(SQL_STORE)) {
             return this;
         }
-        Set<Part> wanted = EnumSet.of(Part.JETSTREAM);
+        Set<Part> wanted = EnumSet.of(Part.JETSTREAM, Part.MQTT);
         wanted.addAll(parts);
-        if (launcher.equals(THIS_BUILD)) { // an earlier build may refuse it
-            wanted.add(Part.MQTT);
-        }
         return new ClusterRequirements(nodes, wanted, settings, launcher);
     }
 

@@ -1,7 +1,6 @@
 package io.stanchion.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.stanchion.chaos.cluster.ClusterPlan;
@@ -14,14 +13,9 @@ import io.stanchion.node.cli.command.AdminCommand;
 import io.stanchion.proto.command.CommandProto.CommandCase;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.testkit.InSuite;
-import io.stanchion.testkit.LinkKind;
-import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.Suite;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.ConnectException;
-import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,38 +100,6 @@ class FeatureLevelIT {
         assertThat(c.awaitTermination(LIMIT)).as("there is no way back").isNotZero();
         assertThat(c.logTail()).contains("the cluster uses what is new in version 9.0.0");
         assertThat(admin(a, 0, "publish", "orders", "hello")).contains("published 1 message");
-    }
-
-    /** The version before links. */
-    static final class FirstLevelOnly {
-        private FirstLevelOnly() {}
-
-        @Advice.OnMethodExit
-        @SuppressWarnings("UnusedVariable") // as above
-        static void exit(@Advice.Return(readOnly = false) List<String> versions) {
-            versions = versions.subList(0, FeatureLevel.FIRST);
-        }
-    }
-
-    @Test
-    void shouldServeClientsButOpenLinksOnlyWhenAllNodesSupportThem() throws Exception {
-        String levels = FeatureLevel.class.getName();
-        String older =
-                AgentJar.optionFor(directory, levels, Weaver.weave(levels, Map.of("versions", FirstLevelOnly.class)));
-        int leafPort = LoopbackPorts.free(1);
-        a.changeConfiguration(text -> text + "leafnodes { %s }".formatted(LinkKind.listen(leafPort)));
-        c.change(Installation.launcher(), Map.of("STANCHION_JAVA_OPTS", older));
-        cluster.startAll();
-
-        await().atMost(LIMIT).until(() -> Files.readString(a.logFile()).contains("Server is ready"));
-        assertThat(Files.readString(a.logFile())).containsPattern("links to other servers stay closed: .* node c ");
-        assertThatThrownBy(() -> new Socket(a.host(), leafPort).close()).isInstanceOf(ConnectException.class);
-
-        cluster.awaitReady(LIMIT);
-        restart(c, Map.of());
-        await().atMost(LIMIT)
-                .ignoreException(ConnectException.class)
-                .untilAsserted(() -> new Socket(a.host(), leafPort).close());
     }
 
     /** With the present version, changed by the environment. */

@@ -251,9 +251,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
                 ? null
                 : service.newClaim(client.enterAccount(), client, options, request);
         if (claim == null) {
-            client.close(
-                    "MQTT needs JetStream; enable it in the account of the user, and finish a rolling upgrade",
-                    CloseReason.SESSION_UNAVAILABLE);
+            client.close("MQTT needs JetStream; enable it in the account of the user", CloseReason.SESSION_UNAVAILABLE);
         } else {
             client.whenAccepted(() -> setDeadline(silenceMillisMax, this::checkKeepAlive));
             claim.open();

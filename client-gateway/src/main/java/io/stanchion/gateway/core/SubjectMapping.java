@@ -167,11 +167,6 @@ public final class SubjectMapping {
         return target;
     }
 
-    /** Whether the target only reorders or leaves out wildcards: it repeats none, and has no other function. */
-    public boolean onlyMovesTokens() {
-        return functions.isEmpty() && Arrays.stream(origins).allMatch(origin -> origin < 0 || usesOf(origin) == 1);
-    }
-
     /** The target with this token in place of each wildcard and function. */
     public Subject fillTarget(String token) {
         return Subject.of(Arrays.stream(target.toString().split("\\.", -1))

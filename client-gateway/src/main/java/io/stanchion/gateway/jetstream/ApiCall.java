@@ -12,7 +12,6 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.CommandProto;
@@ -102,7 +101,7 @@ final class ApiCall {
                 + (replyTo == null ? 0 : replyTo.subject().length());
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX) {
             fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
-        } else if (NatsHeaderCursor.requireLaterApi(request, service.apiLevel())) {
+        } else if (NatsHeaderCursor.requireLaterApi(request)) {
             fail(JetStreamError.API_LEVEL_REQUIRED.toProto());
         } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes))) {
             fail(JetStreamError.UNAVAILABLE.toProto());
@@ -139,10 +138,6 @@ final class ApiCall {
 
     ApiContext context() {
         return context;
-    }
-
-    ApiLevel apiLevel() {
-        return service.apiLevel();
     }
 
     ApiEndpoint endpoint() {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
@@ -164,7 +165,7 @@ final class AtomicBatches {
         refuseIf(
                 headers.commit != null && !headers.commit.equals("1") && !headers.isEndMarker(),
                 JetStreamError.ATOMIC_COMMIT_INVALID);
-        refuseIf(requiredLevel > context.apiLevel().number(), JetStreamError.API_LEVEL_REQUIRED);
+        refuseIf(requiredLevel > ApiLevel.NUMBER, JetStreamError.API_LEVEL_REQUIRED);
         refuseIf(headers.sequence != batch.count + 1L || headers.messages() == 0, JetStreamError.ATOMIC_INCOMPLETE);
         checkCount(headers);
         int dataBytes = message.content().readableBytes() - message.headerBytes();

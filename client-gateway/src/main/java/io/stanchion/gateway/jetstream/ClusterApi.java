@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamAccountLimits;
@@ -22,7 +23,7 @@ final class ClusterApi {
         call.query(Query.newBuilder().setAccountInfo(AccountQuery.getDefaultInstance()), reply -> {
             ApiCounters counters = context.counters();
             long others = counters.requests() - 1; // nats-server counts a request when it has answered it
-            AccountInfoJson.Api api = new AccountInfoJson.Api(call.apiLevel().number(), others, counters.errors());
+            AccountInfoJson.Api api = new AccountInfoJson.Api(ApiLevel.NUMBER, others, counters.errors());
             call.respond(AccountInfoJson.of(reply.getAccount(), limitsOf(context.service()), context.domain(), api));
         });
     }

@@ -39,19 +39,11 @@ final class ConsumerApi {
         }
         JetStreamContext service = call.context().service();
         if (request.pedantic) {
-            service.requireUpgraded("pedantic");
             PedanticRules.checkConsumer(request.config, service.settings().get());
         }
         ConsumerConfig config = ConsumerConfigValidator.complete(
                 withSubjectNames(call, request.config.toProto()),
                 service.settings().get());
-        if (config.getPauseUntilNanos() != 0 || config.getPriorityGroupsCount() > 0) {
-            service.requireUpgraded("a consumer with pause_until or priority_groups");
-        }
-        if (StreamSources.isForCopy(config) || config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
-            service.requireUpgraded("the consumer of a mirror or a source");
-        }
-        checkOrderKey(service, config);
         // Without a name in the subject, the body can have one.
         refuseIf(
                 !service.channelAccess().mayConsume(call.channelPermissions(), call.stream(), config.getName()),
@@ -74,15 +66,6 @@ final class ConsumerApi {
                         .setRestrictedUser(call.restrictedUser(config.getName())));
     }
 
-    /** A leader of an earlier version would ignore the key. */
-    static void checkOrderKey(JetStreamContext service, ConsumerConfig config) throws ApiException {
-        refuseIf(
-                config.getOrderKeyCount() > 0
-                        && !service.hasConsumerExtensions().getAsBoolean(),
-                JetStreamError.UPGRADE_UNFINISHED,
-                ConsumerConfigValidator.ORDER_KEY);
-    }
-
     /** A consumer stores dead letters only where its creator may publish. A client of another account may publish nowhere. */
     static void checkDeadLetters(ApiCall call, String name, ConsumerConfig config) throws ApiException {
         if (config.getDeadLetterSubject().isEmpty()) {
@@ -90,7 +73,6 @@ final class ConsumerApi {
         }
         JetStreamContext service = call.context().service();
         String what = "metadata " + DeadLetterSubject.METADATA_KEY;
-        refuseIf(!service.hasConsumerExtensions().getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, what);
         // The log gives such a consumer another name than the one that is checked here.
         refuseIf(
                 StreamSources.isForCopy(config),
@@ -179,7 +161,7 @@ final class ConsumerApi {
     private static void respondWithInfo(ApiCall call, ConsumerQuery.Builder query) {
         call.query(
                 Query.newBuilder().setConsumerInfo(query),
-                reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster(), call.apiLevel())));
+                reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
     }
 
     static void delete(ApiCall call) throws ApiException {

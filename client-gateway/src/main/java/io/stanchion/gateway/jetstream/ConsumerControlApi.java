@@ -22,7 +22,6 @@ final class ConsumerControlApi {
 
     /** The leader answers the query after it has recalled the prefetched messages. So no delivery begins after the response. */
     static void pause(ApiCall call) throws ApiException {
-        requireUpgraded(call);
         String until = call.options().text("pause_until");
         PauseConsumerProto.Builder pause = PauseConsumerProto.newBuilder()
                 .setName(call.consumer())
@@ -39,7 +38,6 @@ final class ConsumerControlApi {
 
     /** A pin exists only in the memory of the leader, so this needs no log entry. */
     static void unpin(ApiCall call) throws ApiException {
-        requireUpgraded(call);
         String group = JsonFieldTypeValidator.read(call.body()).text("group");
         ApiException.refuseIf(group.isEmpty(), JetStreamError.INVALID_JSON, "consumer group not specified");
         ConsumerConfigValidator.checkGroupName(group);
@@ -48,7 +46,6 @@ final class ConsumerControlApi {
 
     /** Apply finds the ack floor, so the earlier acks must be in the log first. */
     static void reset(ApiCall call) throws ApiException {
-        requireUpgraded(call);
         long sequence = JsonFieldTypeValidator.isEmpty(call.body())
                 ? 0
                 : JsonFieldTypeValidator.read(call.body()).unsigned("seq");
@@ -67,15 +64,10 @@ final class ConsumerControlApi {
                 call,
                 ConsumerQuery.newBuilder().setAsCreated(true),
                 reply -> call.respond(
-                        ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster(), call.apiLevel()),
-                        new WasReset(sequence))));
+                        ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster()), new WasReset(sequence))));
     }
 
     private static void query(ApiCall call, ConsumerQuery.Builder query, ApiCall.Step<QueryReply> next) {
         call.query(Query.newBuilder().setConsumerInfo(query.setName(call.consumer())), next);
-    }
-
-    private static void requireUpgraded(ApiCall call) throws ApiException {
-        call.context().service().requireUpgraded(call.endpoint().path());
     }
 }

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.SequenceInfo;
@@ -46,12 +45,12 @@ public record ConsumerInfoJson(
     }
 
     /** As in nats-server, a single node reports no cluster. */
-    public static ConsumerInfoJson of(ConsumerInfo info, ClusterInfo cluster, ApiLevel level) {
+    public static ConsumerInfoJson of(ConsumerInfo info, ClusterInfo cluster) {
         return new ConsumerInfoJson(
                 info.getStream(),
                 info.getName(),
                 JsonTimes.format(info.getCreatedNanos()),
-                ConsumerConfigJson.of(VersionMetadata.addTo(info.getConfig(), level)),
+                ConsumerConfigJson.of(VersionMetadata.addTo(info.getConfig())),
                 Sequences.of(info.getDelivered()),
                 Sequences.of(info.getAckFloor()),
                 info.getNumAckPending(),

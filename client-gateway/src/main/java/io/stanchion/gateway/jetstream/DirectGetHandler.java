@@ -57,7 +57,7 @@ final class DirectGetHandler {
         if (replyTo == null) {
             return;
         }
-        if (NatsHeaderCursor.requireLaterApi(request, context.apiLevel())) {
+        if (NatsHeaderCursor.requireLaterApi(request)) {
             responses.sendStatus(replyTo, ApiResponseSender.API_LEVEL_REQUIRED);
             return;
         }
@@ -97,7 +97,6 @@ final class DirectGetHandler {
             if (selection.isEmpty()) {
                 end(get, "408 Empty Request");
             } else if (selection.query().hasBatch()) {
-                context.requireUpgraded("a get with batch or multi_last");
                 new BatchGet(get, selection).begin();
             } else {
                 getOne(get, selection);
@@ -135,7 +134,6 @@ final class DirectGetHandler {
             case BAD_REQUEST -> BAD_REQUEST;
             case NO_RESULTS -> "404 No Results";
             case TOO_MANY_RESULTS -> "413 Too Many Results";
-            case UPGRADE_UNFINISHED -> BAD_REQUEST + " - " + JetStreamError.describe(error);
             default -> "500 " + JetStreamError.describe(error);
         };
     }

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
@@ -41,7 +42,7 @@ final class FastBatches {
         BatchPosition position;
         synchronized (open) {
             batch = findOrOpen(OpenBatches.Key.of(stream, message, control.id()), message, control);
-            if (requiredLevel > context.apiLevel().number()) {
+            if (requiredLevel > ApiLevel.NUMBER) {
                 batch.abort(JetStreamError.API_LEVEL_REQUIRED.toProto());
             }
             isToStore = batch.onMessage(control, responses);

@@ -9,8 +9,6 @@ import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.StreamLog;
-import io.stanchion.gateway.wire.ApiLevel;
-import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -25,9 +23,6 @@ import java.util.function.Supplier;
  * @param hasStrictPermissions whether streams and consumers may read and publish only what their creator may
  * @param payloadMaxBytes the lower {@code max_payload} of the node and of the account
  * @param cluster the Raft group as this node knows it, with all members
- * @param isUpgraded whether the cluster has the feature level for the features of nats-server 2.11 to 2.15
- * @param hasMappingFunctions whether it has the feature level for all functions in subject transforms
- * @param hasConsumerExtensions whether it has the feature level for the {@code stanchion.} settings in the metadata of consumers
  */
 public record JetStreamContext(
         String account,
@@ -41,21 +36,10 @@ public record JetStreamContext(
         IntSupplier payloadMaxBytes,
         Supplier<ClusterInfo> cluster,
         JetStreamChannelView exposed,
-        JetStreamResources resources,
-        BooleanSupplier isUpgraded,
-        BooleanSupplier hasMappingFunctions,
-        BooleanSupplier hasConsumerExtensions) {
-    /** Refuses a feature that nodes of an earlier version would ignore, or could not apply. */
-    void requireUpgraded(String feature) throws ApiException {
-        ApiException.refuseIf(!isUpgraded.getAsBoolean(), JetStreamError.UPGRADE_UNFINISHED, feature);
-    }
+        JetStreamResources resources) {
 
     PublisherIds publishers() {
         return resources.publishers(account);
-    }
-
-    ApiLevel apiLevel() {
-        return ApiLevel.of(isUpgraded.getAsBoolean());
     }
 
     ChannelAuthorizer channelAccess() {

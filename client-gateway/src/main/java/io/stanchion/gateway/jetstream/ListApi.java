@@ -21,7 +21,7 @@ final class ListApi {
         call.query(Query.newBuilder().setStreams(page), reply -> {
             List<?> infos = reply.getStreamsList().stream()
                     .map(info -> StreamInfoJson.of(
-                            info, reply.getCluster(), call.context().domain(), call.apiLevel()))
+                            info, reply.getCluster(), call.context().domain()))
                     .toList();
             respond(call, page, reply, infos, Streams::new);
         });
@@ -31,7 +31,7 @@ final class ListApi {
         ListQuery.Builder page = pageOf(call, call.endpoint() == ApiEndpoint.CONSUMER_NAMES);
         call.query(Query.newBuilder().setConsumers(page), reply -> {
             List<?> infos = reply.getConsumersList().stream()
-                    .map(info -> ConsumerInfoJson.of(info, reply.getCluster(), call.apiLevel()))
+                    .map(info -> ConsumerInfoJson.of(info, reply.getCluster()))
                     .toList();
             respond(call, page, reply, infos, Consumers::new);
         });

@@ -33,8 +33,8 @@ public final class NatsHeaderCursor {
     }
 
     /** Whether the request asks for an API level that this server does not have. */
-    static boolean requireLaterApi(Message request, ApiLevel level) {
-        return requiredApiLevel(request) > level.number();
+    static boolean requireLaterApi(Message request) {
+        return requiredApiLevel(request) > ApiLevel.NUMBER;
     }
 
     /** Returns -1 without the header, and {@code Long.MAX_VALUE} if it is malformed. */

@@ -39,7 +39,7 @@ final class PullRequestHandler {
         }
         if (dot < 0 || dot != path.lastIndexOf('.')) {
             responses.sendNoResponders(inbox, request.subject());
-        } else if (NatsHeaderCursor.requireLaterApi(request, context.apiLevel())) {
+        } else if (NatsHeaderCursor.requireLaterApi(request)) {
             responses.sendStatus(inbox, ApiResponseSender.API_LEVEL_REQUIRED);
         } else {
             pull(

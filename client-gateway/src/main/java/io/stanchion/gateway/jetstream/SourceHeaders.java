@@ -3,12 +3,10 @@ package io.stanchion.gateway.jetstream;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.LoadLimits;
 import io.stanchion.proto.SourceNames;
-import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.SourcePosition;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
-import io.stanchion.proto.jetstream.SubjectTransform;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,11 +37,6 @@ final class SourceHeaders {
             String all = bytesOf(" " + SourceNames.ofTransforms(source));
             int index = transforms.size();
             indexes.putIfAbsent(origin, index);
-            for (SubjectTransform one : StreamSources.transformsOf(source)) { // earlier builds named only the match
-                StreamSource alone =
-                        StreamSource.newBuilder().addSubjectTransforms(one).build();
-                indexes.putIfAbsent(origin + bytesOf(" " + SourceNames.ofTransforms(alone)), index);
-            }
             indexes.put(origin + bytesOf(" " + SourceNames.ofTransformsInCopy(source)), index);
             indexes.put(origin + all, index);
             transforms.add(all);

@@ -23,7 +23,7 @@ final class StreamApi {
     static void create(ApiCall call) throws ApiException {
         PedanticRules.checkStream(
                 call.body(), call.context().service().settings().get());
-        StreamConfig config = forFeatureLevel(call, rules(call).forCreate(call.stream(), configOf(call)));
+        StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
         checkPlacement(call, config);
         checkChannels(call, config);
         call.append(
@@ -39,7 +39,7 @@ final class StreamApi {
     static void update(ApiCall call) throws ApiException {
         PedanticRules.checkStream(
                 call.body(), call.context().service().settings().get());
-        StreamConfig config = forFeatureLevel(call, rules(call).forUpdate(call.stream(), configOf(call)));
+        StreamConfig config = rules(call).forUpdate(call.stream(), StreamConfigJson.read(call.body()));
         checkPlacement(call, config);
         checkChannels(call, config);
         call.append(
@@ -65,56 +65,18 @@ final class StreamApi {
         rules(call).checkPlacement(config.getPlacement(), presentCluster);
     }
 
-    private static StreamConfig.Builder configOf(ApiCall call) throws ApiException {
-        StreamConfig.Builder config = StreamConfigJson.read(call.body());
-        JetStreamContext service = call.context().service();
-        if (config.getAllowAtomic() || config.getAllowBatched()) {
-            service.requireUpgraded(config.getAllowAtomic() ? "allow_atomic" : "allow_batched");
-        }
-        if (config.getAllowMsgCounter()) {
-            service.requireUpgraded("allow_msg_counter");
-        }
-        if (config.getPersistMode() != StreamConfig.PersistMode.DEFAULT) {
-            service.requireUpgraded("persist_mode");
-        }
-        return StreamTimerRules.available(config, service);
-    }
-
-    /** During an upgrade, a request must have the same result through each node. */
-    private static StreamConfig forFeatureLevel(ApiCall call, StreamConfig valid) {
-        JetStreamContext service = call.context().service();
-        return service.isUpgraded().getAsBoolean()
-                ? valid
-                : StreamSources.withFormerDefaults(valid, service.settings().get());
-    }
-
     private static StreamCommand.Builder commandFor(ApiCall call, StreamConfig config) throws ApiException {
-        JetStreamContext service = call.context().service();
-        if (StreamSources.of(config).stream().anyMatch(StreamSources::isRemote)) {
-            service.requireUpgraded("a mirror or a source with external or consumer");
-        }
         return withOriginAccess(call, config)
                 .setPedantic(config.hasMirror()
-                        && service.isUpgraded().getAsBoolean()
                         && ApiJson.read(call.body(), PedanticRules.StreamFields.class)
                                 .pedantic());
     }
 
     /** Channels may be exposed later, when the permissions of this user are no longer known. */
-    static StreamCommand.Builder withOriginAccess(ApiCall call, StreamConfig config) throws ApiException {
-        JetStreamContext service = call.context().service();
-        ApiException.refuseIf(
-                !service.hasMappingFunctions().getAsBoolean() && StreamSubjectTransform.usesFunctions(config),
-                JetStreamError.UPGRADE_UNFINISHED,
-                "a transform with a repeated wildcard or another function");
+    static StreamCommand.Builder withOriginAccess(ApiCall call, StreamConfig config) {
         boolean mayRead = StreamSourceValidator.mayReadOrigins(config, call.permissions());
-        if (!mayRead) {
-            service.requireUpgraded("a mirror or a source whose origin the user may not read");
-        }
         // An operator who edits a limit must not authorize the origins that a user has chosen.
-        return !call.isInternal()
-                        && service.isUpgraded().getAsBoolean()
-                        && !StreamSources.of(config).isEmpty()
+        return !call.isInternal() && !StreamSources.of(config).isEmpty()
                 ? StreamCommand.newBuilder().setUnauthorizedOrigins(!mayRead)
                 : StreamCommand.newBuilder();
     }
@@ -161,8 +123,7 @@ final class StreamApi {
         return StreamInfoJson.of(
                 info,
                 cluster.getReplicasCount() == 0 ? null : cluster,
-                call.context().domain(),
-                call.apiLevel());
+                call.context().domain());
     }
 
     /** The reply of the log does not say how far the origins are copied. */
@@ -187,7 +148,7 @@ final class StreamApi {
                             query.getOffset(),
                             query.getLimit(),
                             info.getState().getSubjectsCount()),
-                    StreamInfoJson.of(info, reply.getCluster(), call.context().domain(), call.apiLevel()));
+                    StreamInfoJson.of(info, reply.getCluster(), call.context().domain()));
         });
     }
 }

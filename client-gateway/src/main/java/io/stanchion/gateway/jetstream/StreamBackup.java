@@ -97,7 +97,6 @@ final class StreamBackup extends StreamTransfer {
     }
 
     static void start(ApiCall call) throws ApiException {
-        call.context().service().requireUpgraded("the backup of a stream");
         ApiException.refuseIf(JsonFieldTypeValidator.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
         Request request = ApiJson.read(call.body(), Request.class);
         call.query(

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamInfo;
@@ -78,9 +77,9 @@ public record StreamInfoJson(
         }
     }
 
-    public static StreamInfoJson of(StreamInfo info, @Nullable ClusterInfo cluster, String domain, ApiLevel level) {
+    public static StreamInfoJson of(StreamInfo info, @Nullable ClusterInfo cluster, String domain) {
         return new StreamInfoJson(
-                StreamConfigJson.of(VersionMetadata.addTo(info.getConfig(), level)),
+                StreamConfigJson.of(VersionMetadata.addTo(info.getConfig())),
                 JsonTimes.format(info.getCreatedNanos()),
                 State.of(info.getState()),
                 domain,

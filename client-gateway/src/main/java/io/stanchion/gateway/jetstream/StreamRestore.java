@@ -82,7 +82,6 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
     }
 
     static void start(ApiCall call) throws ApiException {
-        call.context().service().requireUpgraded("the restore of a stream");
         ApiException.refuseIf(JsonFieldTypeValidator.isEmpty(call.body()), JetStreamError.BAD_REQUEST);
         try {
             StreamConfig config = LoadedConfigs.stream(
@@ -246,7 +245,6 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
                 LoadedConfigs.consumer(name, configJson, service.settings().get());
         if (consumer != null) {
             try {
-                ConsumerApi.checkOrderKey(service, consumer);
                 ConsumerApi.checkDeadLetters(call, name, consumer);
             } catch (ApiException e) {
                 throw new IOException("consumer " + GoQuote.quote(name) + ": " + e.getMessage(), e);

@@ -3,10 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.proto.SourceNames;
-import io.stanchion.proto.StreamSources;
-import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.SubjectTransform;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The subject transform of a stream, of a mirror or a source, or of {@code republish}. Immutable. */
@@ -62,20 +59,6 @@ public final class StreamSubjectTransform {
     /** As {@link #apply(Subject)}, with a limit that does not grow with the subject. */
     public Subject applyToCopy(Subject subject) {
         return apply(subject, COPIED_SUBJECT_BYTES_MAX);
-    }
-
-    /** Whether a valid configuration has a transform that needs the feature level for mapping functions. */
-    static boolean usesFunctions(StreamConfig config) {
-        return Stream.concat(
-                        Stream.of(
-                                of(config.getSubjectTransform()),
-                                of(
-                                        config.getRepublish().getSrc(),
-                                        config.getRepublish().getDest())),
-                        StreamSources.of(config).stream()
-                                .flatMap(source -> source.getSubjectTransformsList().stream())
-                                .map(StreamSubjectTransform::of))
-                .anyMatch(transform -> transform.mapping != null && !transform.mapping.onlyMovesTokens());
     }
 
     /** A pattern that covers the results for all subjects that match. */

@@ -10,17 +10,6 @@ import java.util.concurrent.TimeUnit;
 final class StreamTimerRules {
     private StreamTimerRules() {}
 
-    /** During an upgrade, {@code allow_msg_ttl} is ignored as on the older nodes, because nats.py sets it for every bucket. */
-    static StreamConfig.Builder available(StreamConfig.Builder config, JetStreamContext service) throws ApiException {
-        if (config.getSubjectDeleteMarkerTtlNanos() != 0) {
-            service.requireUpgraded("subject_delete_marker_ttl");
-        }
-        if (config.getAllowMsgSchedules()) {
-            service.requireUpgraded("allow_msg_schedules");
-        }
-        return service.isUpgraded().getAsBoolean() ? config : config.clearAllowMsgTtl();
-    }
-
     static void complete(StreamConfig.Builder config) throws ApiException {
         long markerTtl = config.getSubjectDeleteMarkerTtlNanos();
         invalidIf(markerTtl < 0, "subject delete marker TTL must not be negative");

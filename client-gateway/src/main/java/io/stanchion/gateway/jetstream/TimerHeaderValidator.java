@@ -84,7 +84,7 @@ final class TimerHeaderValidator {
     void check(Message message, Subject stored, PublishConditions.Builder conditions) throws ApiException {
         TimerHeaders headers = headersOf(message);
         ByteString subject = UnsafeByteOperations.unsafeWrap(stored.array());
-        conditions.clearTimers(); // only a stream that allows timers implies the feature level of this field
+        conditions.clearTimers(); // it was set only to ask for this check
         long ttl = headers.ttlSeconds(TimerHeaders.TTL);
         if (ttl != 0) {
             requireTtl(conditions);

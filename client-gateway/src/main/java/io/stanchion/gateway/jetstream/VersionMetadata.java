@@ -13,16 +13,12 @@ import java.util.List;
 final class VersionMetadata {
     private VersionMetadata() {}
 
-    static StreamConfig addTo(StreamConfig config, ApiLevel level) {
-        return config.toBuilder()
-                .addAllMetadata(entries(level, requiredBy(config)))
-                .build();
+    static StreamConfig addTo(StreamConfig config) {
+        return config.toBuilder().addAllMetadata(entries(requiredBy(config))).build();
     }
 
-    static ConsumerConfig addTo(ConsumerConfig config, ApiLevel level) {
-        return config.toBuilder()
-                .addAllMetadata(entries(level, requiredBy(config)))
-                .build();
+    static ConsumerConfig addTo(ConsumerConfig config) {
+        return config.toBuilder().addAllMetadata(entries(requiredBy(config))).build();
     }
 
     /** The other priority settings are valid only with a group. */
@@ -45,13 +41,11 @@ final class VersionMetadata {
         return config.getAllowMsgTtl() ? 1 : 0;
     }
 
-    private static List<MetadataEntry> entries(ApiLevel level, int required) {
-        return level == ApiLevel.DURING_UPGRADE
-                ? List.of()
-                : List.of(
-                        entry("_nats.level", Integer.toString(level.number())),
-                        entry("_nats.req.level", Integer.toString(required)),
-                        entry("_nats.ver", level.version()));
+    private static List<MetadataEntry> entries(int required) {
+        return List.of(
+                entry("_nats.level", Integer.toString(ApiLevel.NUMBER)),
+                entry("_nats.req.level", Integer.toString(required)),
+                entry("_nats.ver", ApiLevel.NATS_VERSION));
     }
 
     private static MetadataEntry entry(String key, String value) {

@@ -74,9 +74,6 @@ final class LinkInput implements LinkSink {
     /** Whether the last read has filled its buffer. The socket then has more input, which waits for the event loop and not for the network. */
     private boolean wasReadFull;
 
-    /** Whether the other server is a Stanchion node without {@link LinkReceipts}. It pauses its publishers, but too late to avoid drops. */
-    private boolean isOlderStanchion;
-
     /** Why the socket has failed or closed; null while it works. */
     private volatile @Nullable CloseReason lostReason;
 
@@ -94,7 +91,6 @@ final class LinkInput implements LinkSink {
         public boolean mayDrop(Subject account, Subject sender) {
             LinkAccountBinding binding = link.binding(account);
             return binding != null
-                    && !isOlderStanchion
                     && !(sender.equals(account)
                             && binding.accountLink()
                                     .account()
@@ -328,7 +324,6 @@ final class LinkInput implements LinkSink {
         if (!link.isDialled() && !hasReadConnect) {
             onViolation(Violation.NOT_LOGGED_IN, "INFO before CONNECT");
         } else if (checkHandshakeLength() && checkClusterName(info)) {
-            isOlderStanchion |= !hasReadInfo && info.text("go").equals("java") && !info.flag(LinkReceipts.INFO_FLAG);
             hasReadInfo = true;
             link.dialect().onInfo(info);
         }

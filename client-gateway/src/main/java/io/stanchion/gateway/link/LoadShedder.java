@@ -71,7 +71,7 @@ final class LoadShedder {
 
     /** The link that is read. */
     interface Source {
-        /** False for an account that the link does not serve, for what the system account sends itself, and for an older Stanchion node. */
+        /** False for an account that the link does not serve, and for what the system account sends itself. */
         boolean mayDrop(Subject account, Subject sender);
 
         /** Whether this node serves several accounts besides the system account, so that one of them may wait in the queue unseen. */

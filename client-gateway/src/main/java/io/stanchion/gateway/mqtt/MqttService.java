@@ -30,7 +30,7 @@ public final class MqttService {
 
         boolean isLeader();
 
-        /** Null unless the account has JetStream, and the cluster has the feature level for MQTT. */
+        /** Null unless the account has JetStream. */
         @Nullable
         StreamAccess streamsOf(String account);
     }

@@ -57,9 +57,7 @@ final class ClientEndpoint {
         }
         List<String> others = peerUrls();
         ownUrls = urls;
-        port.update(present -> present.lameDuck()
-                ? present
-                : info.withConnectUrls(withOwn(others)).withVersion(present.version()));
+        port.update(present -> present.lameDuck() ? present : info.withConnectUrls(withOwn(others)));
     }
 
     void advertise(List<String> urlsOfOthers) {

@@ -52,7 +52,7 @@ public record GatewayConfig(
                 "",
                 "",
                 "",
-                ApiLevel.LATEST.version(),
+                ApiLevel.NATS_VERSION,
                 0,
                 CONNECTIONS_MAX,
                 0,

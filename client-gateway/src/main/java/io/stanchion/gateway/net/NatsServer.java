@@ -30,7 +30,6 @@ import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.websocket.WebSocketUpgradeHandler;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -421,12 +420,6 @@ public final class NatsServer implements AutoCloseable {
     /** Keeps the other nodes out of INFO, for clients behind a load balancer. Call this before {@link #advertise}. */
     public synchronized void hidePeers() {
         hidesPeers = true;
-    }
-
-    /** Sets the version and the API level in INFO. If they change, connected clients get a new INFO. */
-    public void announce(ApiLevel level) {
-        plain.port().update(info -> info.withVersion(level.version()));
-        web.port().update(info -> info.withVersion(level.version()));
     }
 
     private void advertiseAll() {

@@ -38,7 +38,7 @@ public final class RecentSessions implements SessionView {
         this.replica = new AccountSessions(account, replica);
     }
 
-    /** @param number from the leader's reply; 0 below feature level 15, which has no effect */
+    /** @param number from the leader's reply */
     synchronized void add(String clientId, long number, String heartbeatInbox) {
         opened.remove(clientId);
         opened.put(clientId, new Session(number, heartbeatInbox));

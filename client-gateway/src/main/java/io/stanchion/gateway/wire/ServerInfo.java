@@ -49,23 +49,19 @@ public record ServerInfo(
     public record BoundAccount(String account, boolean system) {}
 
     public ServerInfo withConnectUrls(List<String> urls) {
-        return with(version, List.copyOf(urls), lameDuck);
-    }
-
-    public ServerInfo withVersion(String announced) {
-        return with(announced, connectUrls, lameDuck);
+        return with(List.copyOf(urls), lameDuck);
     }
 
     /** A copy for a server that is about to stop. */
     public ServerInfo asLameDuck() {
-        return with(version, connectUrls, true);
+        return with(connectUrls, true);
     }
 
-    private ServerInfo with(String announced, List<String> urls, boolean isLameDuck) {
+    private ServerInfo with(List<String> urls, boolean isLameDuck) {
         return new ServerInfo(
                 serverId,
                 serverName,
-                announced,
+                version,
                 host,
                 port,
                 payloadMaxBytes,
@@ -118,9 +114,7 @@ public record ServerInfo(
         json.writeStringField("host", host);
         json.writeNumberField("port", port);
         json.writeBooleanField("headers", true);
-        if (version.equals(ApiLevel.LATEST.version())) {
-            json.writeNumberField("api_lvl", ApiLevel.LATEST.number());
-        }
+        json.writeNumberField("api_lvl", ApiLevel.NUMBER);
         if (jetStreamDomain != null) {
             json.writeBooleanField("jetstream", true);
             Json.writeIfSet(json, "domain", jetStreamDomain);

@@ -140,14 +140,12 @@ class MessageTracingTest {
                 TRACED + "Nats-Trace-Only: no\r\nNats-Trace-Only:\t ON \r\n",
                 "X: y\n" + ONLY
             })
-    void shouldGiveNoClientServiceOrOlderNodeWhatIsOnlyTraced(String headers) {
+    void shouldGiveNoClientOrServiceWhatIsOnlyTraced(String headers) {
         client.write("SUB a 1\r\n");
         List<String> served = listen(router, "a", SubscriptionScope.SERVICE);
-        subscribeOnOtherNode(router);
-        accounts.tracing().checkPeersWith(() -> false);
+
         assertThat(publish(headers)).isEmpty();
         assertThat(served).isEmpty();
-        assertThat(forwarded).isEmpty();
     }
 
     @Test

@@ -71,15 +71,6 @@ class ApiRequestsTest {
     }
 
     @Test
-    void shouldRefuseMappingFunctionsDuringAnUpgrade() {
-        js.isUpgraded = false;
-        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','republish':{'src':'*','dest':'a.{{left(1,1)}}'}}");
-
-        assertThat(js.answer()).contains("another function");
-        assertThat(js.log.commands).isEmpty();
-    }
-
-    @Test
     void shouldKeepAnOverlongCopyWithinTheTargetOfItsTransform() {
         Subject copied = StreamSubjectTransform.of("a.*", "b.$1.$1").applyToCopy(Subject.of("a." + "x".repeat(9_000)));
 
@@ -87,26 +78,12 @@ class ApiRequestsTest {
     }
 
     @Test
-    void shouldHaveApiLevelZeroDuringAnUpgrade() {
-        js.isUpgraded = false;
-        js.send(ROOT, "$JS.API.INFO", INBOX, "Nats-Required-Api-Level: 1", "");
-        assertThat(js.answer()).contains("10185");
-
-        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S'}");
-        js.applied(StreamReply.newBuilder());
-        js.replied(LeaderReply.newBuilder());
-        assertThat(js.answer()).contains("did_create").doesNotContain("_nats.");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, 120000000000", "true, 0"})
-    void shouldConfigureSourcesAsEarlierNodesDoDuringAnUpgrade(boolean isUpgraded, long windowNanos) {
-        js.isUpgraded = isUpgraded;
+    void shouldGiveAStreamWithSourcesNoDefaultDuplicateWindow() {
         js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','sources':[{'name':'S'}]}");
 
         assertThat(js.log.commands.get(0).getStream().getCreate().getDuplicateWindowNanos())
-                .isEqualTo(windowNanos);
-        assertThat(js.log.commands.get(0).getStream().hasUnauthorizedOrigins()).isEqualTo(isUpgraded);
+                .isZero();
+        assertThat(js.log.commands.get(0).getStream().hasUnauthorizedOrigins()).isTrue();
     }
 
     @Test
@@ -117,18 +94,6 @@ class ApiRequestsTest {
                 .cancel(false);
 
         assertThat(js.log.commands.get(0).getStream().hasUnauthorizedOrigins()).isFalse();
-    }
-
-    @Test
-    void shouldKeepTimersOutOfTheLogDuringAnUpgrade() {
-        js.isUpgraded = false;
-        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','allow_msg_schedules':true}");
-        assertThat(js.answer()).contains("allow_msg_schedules is not available until all nodes");
-
-        js.ask("$JS.API.STREAM.CREATE.S", "{'name':'S','allow_msg_ttl':true}");
-        assertThat(js.log.commands)
-                .singleElement()
-                .matches(command -> !command.getStream().getCreate().getAllowMsgTtl());
     }
 
     @Test
@@ -443,26 +408,6 @@ class ApiRequestsTest {
         }
 
         assertThat(js.answers).hasSize(4).allMatch(answer -> answer.contains("'success':true"));
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            CONSUMER.PAUSE.S.C | {}
-            CONSUMER.RESET.S.C | {}
-            CONSUMER.UNPIN.S.C | {'group':'a'}
-            CONSUMER.CREATE.S  | {'stream_name':'S','config':{},'pedantic':true}
-            CONSUMER.CREATE.S  | {'stream_name':'S','config':{'pause_until':'2100-01-01T00:00:00Z'}}
-            CONSUMER.CREATE.S  | {'stream_name':'S','config':{'priority_groups':['a'],'priority_policy':'overflow'}}
-            DIRECT.GET.S       | {'seq':1,'batch':2}
-            """)
-    void shouldKeepConsumerFeaturesFromOlderNodes(String subject, String body) {
-        js.isUpgraded = false;
-        js.ask("$JS.API." + subject, body);
-
-        assertThat(js.answer()).contains("finish the upgrade");
-        assertThat(js.log.commands).isEmpty();
-        assertThat(js.calls).isEmpty();
-        assertThat(js.resources.takenBytes()).isZero();
     }
 
     @Test

@@ -69,7 +69,6 @@ final class JetStreamFixture implements LeaderRpcClient {
     final List<String> prefetched = new ArrayList<>();
 
     boolean hasStrictPermissions = true;
-    boolean isUpgraded = true;
     ClusterInfo cluster = ClusterInfo.newBuilder().setLeader("n1").build();
 
     final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
@@ -96,10 +95,7 @@ final class JetStreamFixture implements LeaderRpcClient {
                 () -> PAYLOAD_BYTES_MAX,
                 () -> cluster,
                 JetStreamChannelView.NONE,
-                resources,
-                () -> isUpgraded,
-                () -> isUpgraded,
-                () -> isUpgraded));
+                resources));
         service.start();
         router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {
             recipients.add(message.recipient());

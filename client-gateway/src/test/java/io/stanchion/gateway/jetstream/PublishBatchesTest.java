@@ -74,17 +74,6 @@ class PublishBatchesTest {
     }
 
     @Test
-    void shouldRefuseTheModesUntilAllNodesAreUpgraded() {
-        js.isUpgraded = false;
-        for (String field : List.of(
-                "allow_atomic':true", "allow_batched':true", "allow_msg_counter':true", "persist_mode':'async'")) {
-            js.ask("$JS.API.STREAM.CREATE.T", "{'name':'T','" + field + "}");
-            assertThat(js.answer()).contains(field.substring(0, field.indexOf(':') - 1));
-        }
-        assertThat(js.log.commands).isEmpty();
-    }
-
-    @Test
     void shouldCheckTheRequiredApiLevelAndNotStoreIt() {
         atomic(ROOT, "b", 1, "\r\nNats-Required-Api-Level: 99", 1);
         assertThat(js.answer()).contains("10185");

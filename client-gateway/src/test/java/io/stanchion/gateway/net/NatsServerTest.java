@@ -14,7 +14,6 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -143,19 +142,6 @@ class NatsServerTest {
         assertThat(client.readLine()).isEqualTo("PONG");
         client.say("PUB a 5\r\nfives\r\n");
         assertThat(client.readLine()).isEqualTo("-ERR 'Maximum Payload Violation'");
-    }
-
-    @Test
-    void shouldKeepTheLowerVersionAcrossAReloadUntilTheUpgradeIsFinished() throws Exception {
-        NatsServer server = start(config());
-        server.announce(ApiLevel.DURING_UPGRADE);
-        RawClient client = open(RawClient.connected(server.port()));
-
-        server.reconfigure(config().toBuilder().clientAdvertise("nats.example").build());
-        assertThat(client.readLine()).contains("\"version\":\"2.10.29\"").doesNotContain("api_lvl");
-
-        server.announce(ApiLevel.LATEST);
-        assertThat(client.readLine()).contains("\"version\":\"2.15.3\"", "\"api_lvl\":5");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
  * What the objects of the replicated state cost, in bytes. A cost covers the node that needs most: the leader, with the model, its own objects
  * for deliveries and timers, and one copy as a row or a snapshot. {@code MemoryCostTest} compares them with the measured heap.
  *
- * <p>Apply decides by these numbers, so changing one needs a new feature level.
+ * <p>Apply decides by these numbers, so they are part of the data format.
  */
 public final class MemoryCost {
     private static final int SESSION_BYTES = 900;
@@ -50,9 +50,6 @@ public final class MemoryCost {
 
     /** The ranges of the messages that have reached {@code max_deliver}. */
     public static final int EXHAUSTED_RANGES_BYTES = 6_000;
-
-    /** At earlier feature levels, each JetStream member prepays its exhausted ranges and a full list of matches. */
-    public static final int PREPAID_LISTS_BYTES = 11_400;
 
     private static final int CONSUMER_PART_BYTES = 300;
 

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.Refusal;
@@ -17,7 +18,6 @@ import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamConfigMapper;
 import io.stanchion.raftsm.model.Streams;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Objects;
 
 /** Creates a stream. Creating it again with the same configuration succeeds, and changes nothing. */
@@ -35,11 +35,13 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator, St
                     : repeatWithFormerDefaults(known, state, out);
         }
         ApiError error = state.streams().staged().checkName(account, config.getName());
+        PatternOverlapIndex added = state.streams().addedSubjects(null, config);
         error = error != null
                 ? error
-                : state.streams().check(account, null, config, state.settings().jetStream());
+                : state.streams()
+                        .check(account, null, config, added, state.settings().jetStream());
         ChannelStreamBridge bridge = state.bridge();
-        error = error != null ? error : bridge.check(account, null, config);
+        error = error != null ? error : bridge.check(account, null, config, added);
         String channel = bridge.channelFor(account, config);
         if (error != null) {
             return StreamReplies.error(error);
@@ -58,11 +60,11 @@ record CreateStream(String account, StreamConfig config, BudgetOwner creator, St
         return StreamReplies.of(StreamReplies.describe(created).build(), out);
     }
 
-    /** An application repeats its request at each start, also after an upgrade or an import. */
+    /** An application repeats its request at each start, also after an import from an older nats-server. */
     private CommandResult repeatWithFormerDefaults(Stream known, MachineState state, EffectCollector out) {
         StreamConfig former = StreamSources.withFormerDefaults(
                 config, state.settings().jetStream().settings());
-        if (state.featureLevel() < FeatureLevel.NATS_2_15 || !known.config().equals(former)) {
+        if (!known.config().equals(former)) {
             return StreamReplies.error(JetStreamError.STREAM_NAME_IN_USE.toProto());
         }
         StreamConfig.Builder window =

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.command;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LoadLimits;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
@@ -144,9 +145,10 @@ record LoadStream(StreamCommand command, BudgetOwner creator, ByteString records
 
     private @Nullable ApiError checkNew(StreamConfig config, MachineState state) {
         String account = command.getAccount();
-        ApiError error =
-                state.streams().check(account, null, config, state.settings().jetStream());
-        error = error != null ? error : state.bridge().check(account, null, config);
+        PatternOverlapIndex added = state.streams().addedSubjects(null, config);
+        ApiError error = state.streams()
+                .check(account, null, config, added, state.settings().jetStream());
+        error = error != null ? error : state.bridge().check(account, null, config, added);
         long cost = MemoryCost.ofChannel(Streams.channelName(account, config.getName()), creator.user())
                 + MemoryCost.ofStream(config);
         Refusal noMemory = state.budget().refusal(creator, cost);

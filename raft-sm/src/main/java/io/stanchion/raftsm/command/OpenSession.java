@@ -9,7 +9,6 @@ import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 
 /**
  * Registers a client. If the client ID is in use, the reply identifies the registered session. The proposer checks
@@ -60,10 +59,7 @@ record OpenSession(SessionRecord session, long replaces) implements Command {
             state.closeSession(registered, out);
         }
         long number = state.openSession(session, out);
-        return state.featureLevel() < FeatureLevel.SESSION_NUMBERS
-                ? CommandResult.of(out)
-                : CommandResult.of(
-                        ReplyProto.newBuilder().setOpenedSession(number).build(), out);
+        return CommandResult.of(ReplyProto.newBuilder().setOpenedSession(number).build(), out);
     }
 
     private boolean isOverShare(MachineState state) {

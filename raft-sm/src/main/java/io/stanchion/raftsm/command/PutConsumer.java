@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -16,7 +17,6 @@ import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
 import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.MachineState;
-import io.stanchion.raftsm.model.OverlapLimit;
 import io.stanchion.raftsm.model.SharedDurables;
 import io.stanchion.raftsm.model.Stream;
 import java.util.List;
@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates a JetStream consumer, or updates the one that has this name. Repeating the same configuration succeeds. */
 record PutConsumer(PutConsumerProto proto) implements Command {
+    /** For the first check of the filters of a work queue. It is lower, because a node proposes several of these commands at a time. */
+    private static final int QUICK_LOOKUPS_MAX = 10_000;
+
     static String check(PutConsumerProto proto) {
         boolean areFiltersValid =
                 JetStreamMemberState.filtersOf(proto.getConfig()).stream().noneMatch(String::isEmpty);
@@ -52,8 +55,8 @@ record PutConsumer(PutConsumerProto proto) implements Command {
 
     CommandResult applyTo(Stream stream, EntryMetadata context, MachineState state) {
         JetStreamMembers members = JetStreamMembers.of(state, stream);
-        OverlapLimit limit = proto.getFullOverlapCheck() ? OverlapLimit.FULL : OverlapLimit.QUICK;
-        ConsumerConfigRules rules = new ConsumerConfigRules(state, stream, members.all(), limit);
+        int lookupsMax = proto.getFullOverlapCheck() ? PatternOverlapIndex.LOOKUPS_MAX : QUICK_LOOKUPS_MAX;
+        ConsumerConfigRules rules = new ConsumerConfigRules(state, stream, members.all(), lookupsMax);
         String adjusted = proto.getPedantic() ? rules.adjustmentOf(proto.getConfig()) : "";
         if (!adjusted.isEmpty()) {
             return refused(JetStreamError.PEDANTIC.with(adjusted));
@@ -70,9 +73,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         error = error != null || durable == null ? error : SharedDurables.check(stream, config);
         error = error != null || known != null ? error : SharedDurables.checkNewName(state, stream, config);
         if (error != null) {
-            boolean isUndecided = limit == OverlapLimit.QUICK
-                    && OverlapLimit.appliesAt(state.featureLevel())
-                    && error.equals(ConsumerConfigRules.TOO_MANY_FILTERS);
+            boolean isUndecided = !proto.getFullOverlapCheck() && error.equals(ConsumerConfigRules.TOO_MANY_FILTERS);
             return CommandResult.refused(
                     reply(ConsumerCommandReply.newBuilder().setError(error).setNeedsFullOverlapCheck(isUndecided)));
         } else if (known != null && mayBeBound(known.config(), config)) {

@@ -2,8 +2,6 @@ package io.stanchion.raftsm.command;
 
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.RaiseFeatureLevelProto;
-import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 
@@ -34,10 +32,6 @@ public record RaiseFeatureLevel(int level, String version) implements Command {
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
         state.raiseFeatureLevel(level, version);
-        EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
-        if (level >= FeatureLevel.DEAD_LETTERS) {
-            out.add(new Effect.FeatureLevelRaised(level));
-        }
-        return CommandResult.of(out);
+        return CommandResult.NOTHING;
     }
 }

@@ -37,7 +37,7 @@ final class StreamReplies {
         StreamInfo info = stream.info();
         StreamReply.Builder reply =
                 StreamReply.newBuilder().setCreatedNanos(info.getCreatedNanos()).setState(info.getState());
-        if (stream.origins().mayInherit()) {
+        if (stream.config().hasMirror()) {
             reply.setMirrorDirect(stream.config().getMirrorDirect());
         }
         return stream instanceof ChannelBackedStream

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -20,11 +21,12 @@ record UpdateStream(String account, StreamConfig config, StreamCommand command) 
             return StreamReplies.NOT_FOUND;
         }
         ChannelStreamBridge bridge = state.bridge();
-        ApiError error = bridge.check(account, stream, config);
+        PatternOverlapIndex added = state.streams().addedSubjects(stream, config);
+        ApiError error = bridge.check(account, stream, config, added);
         error = error != null
                 ? error
                 : state.streams()
-                        .check(account, stream, config, state.settings().jetStream());
+                        .check(account, stream, config, added, state.settings().jetStream());
         if (error != null) {
             return StreamReplies.error(error);
         }

@@ -65,9 +65,6 @@ public final class Dispatchers {
     private boolean isActive;
     private long deliveredUntilNanos;
 
-    /** 0 unless the level was raised in this term. */
-    int raisedFeatureLevel;
-
     /** The consumers that only JetStream uses. They are not in the lists for monitoring. */
     private int withoutSubscriptions;
 
@@ -537,10 +534,6 @@ public final class Dispatchers {
                 dirtyConsumers.add(consumer);
             }
         }
-    }
-
-    public void onFeatureLevel(int level) {
-        raisedFeatureLevel = level;
     }
 
     /** Reads the delivery limit again. The new limit also applies to messages that are pending already. */

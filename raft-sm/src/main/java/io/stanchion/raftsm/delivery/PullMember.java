@@ -283,11 +283,6 @@ public final class PullMember extends Member {
         consumer.deadLetters = isShared() ? consumer.exhausted : source;
     }
 
-    /** 0 unless the level was raised in this term. */
-    public int raisedFeatureLevel() {
-        return all.raisedFeatureLevel;
-    }
-
     public DeliveryLimit rules() {
         return all.limit;
     }

@@ -92,9 +92,6 @@ public sealed interface Effect {
     /** The session was pinged while its heartbeats are missing: ask for one at once. */
     record HeartbeatNow(String clientId, long session) implements Effect {}
 
-    /** For features that also apply to the consumers that the leader knows already. */
-    record FeatureLevelRaised(int level) implements Effect {}
-
     record ChannelCreated(String channel) implements Effect {}
 
     record ChannelDeleted(String channel, long channelId) implements Effect {}

@@ -18,10 +18,8 @@ import io.stanchion.proto.stream.UnstoredRecords;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
 import io.stanchion.raftsm.model.limits.ChannelPattern;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * channel is created, and otherwise a stream. Owned by the apply thread.
  */
 public final class ChannelStreamBridge {
-    /** Below the feature level of {@link OverlapLimit}, the search for a channel within the subjects of a new stream ends after this many comparisons. */
-    private static final int COMPARISONS_MAX = 1_000_000;
 
     private final MachineState state;
     private long conversions;
@@ -210,8 +206,10 @@ public final class ChannelStreamBridge {
      * Returns why the channels of NATS Streaming do not allow a stream to have this configuration, or null if they do.
      *
      * @param stream null for a new one
+     * @param added see {@link Streams#addedSubjects}
      */
-    public @Nullable ApiError check(String account, @Nullable Stream stream, StreamConfig wanted) {
+    public @Nullable ApiError check(
+            String account, @Nullable Stream stream, StreamConfig wanted, PatternOverlapIndex added) {
         if (stream instanceof ChannelBackedStream) {
             return StreamConfigMapper.check(
                     stream.config(), wanted, state.limitsOf(stream.channel().name()));
@@ -224,35 +222,19 @@ public final class ChannelStreamBridge {
                 return JetStreamError.STREAM_HAS_VIEW.with(subject);
             }
         }
-        Set<String> added = new LinkedHashSet<>(wanted.getSubjectsList());
-        if (stream != null) {
-            stream.config().getSubjectsList().forEach(added::remove);
-        }
-        return added.isEmpty() ? null : checkOverlap(account, List.copyOf(added));
+        return added.patterns().isEmpty() ? null : checkOverlap(account, added);
     }
 
-    private @Nullable ApiError checkOverlap(String account, List<String> subjects) {
-        if (!OverlapLimit.appliesAt(state.featureLevel())) {
-            return overlapsFirstChannels(account, SubjectFilter.of(subjects))
-                    ? JetStreamError.CHANNEL_OVERLAPS.toProto()
-                    : null;
-        }
-        PatternOverlapIndex index = OverlapLimit.FULL.indexOf(subjects, state.featureLevel());
+    private @Nullable ApiError checkOverlap(String account, PatternOverlapIndex added) {
         for (Channel channel : state.channels()) {
             if (ownsSubjectIn(account, channel)
-                    && !index.findOverlap(channel.subject().toStringUtf8()).isEmpty()) {
+                    && !added.findOverlap(channel.subject().toStringUtf8()).isEmpty()) {
                 return JetStreamError.CHANNEL_OVERLAPS.toProto();
-            } else if (index.isExhausted()) {
+            } else if (added.isExhausted()) {
                 return JetStreamError.INVALID_CONFIG.with("too many channels to compare in this account, use fewer");
             }
         }
         return null;
-    }
-
-    private boolean overlapsFirstChannels(String account, SubjectFilter subjects) {
-        return state.channels().stream()
-                .limit(COMPARISONS_MAX / subjects.patterns().size())
-                .anyMatch(channel -> ownsSubjectIn(account, channel) && subjects.matches(channel.subject()));
     }
 
     private boolean ownsSubjectIn(String account, Channel channel) {

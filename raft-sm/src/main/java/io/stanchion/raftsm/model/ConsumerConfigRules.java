@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for the configuration of a consumer that depend on its stream, its account and the other consumers. The gateway checks all others. */
 public final class ConsumerConfigRules {
-    /** Comparing the filters of a work queue has reached the {@link OverlapLimit}. */
+    /** Comparing the filters of a work queue has reached its limit of lookups. */
     public static final ApiError TOO_MANY_FILTERS = JetStreamError.CONSUMER_CREATE_FAILED.with(
             "too many subject filters to compare in this work queue, use fewer");
 
@@ -65,11 +65,11 @@ public final class ConsumerConfigRules {
     private final JetStreamSettings settings;
     private final JetStreamAccountLimits account;
     private final Collection<JetStreamMember> consumers;
-    private final OverlapLimit overlapLimit;
-    private final int featureLevel;
+    private final int lookupsMax;
 
+    /** @param lookupsMax for comparing the filters of a work queue; see {@link PatternOverlapIndex} */
     public ConsumerConfigRules(
-            MachineState state, Stream stream, Collection<JetStreamMember> consumers, OverlapLimit overlapLimit) {
+            MachineState state, Stream stream, Collection<JetStreamMember> consumers, int lookupsMax) {
         JetStreamLimits limits = state.settings().jetStream();
         this.stream = stream.config();
         this.isChannel = stream instanceof ChannelBackedStream;
@@ -77,8 +77,7 @@ public final class ConsumerConfigRules {
         this.account = AccountLimits.forReplicas(
                 limits.of(stream.account()), stream.config().getNumReplicas());
         this.consumers = consumers;
-        this.overlapLimit = overlapLimit;
-        this.featureLevel = state.featureLevel();
+        this.lookupsMax = lookupsMax;
     }
 
     /** The lowest limit of {@code max_ack_pending}; {@code Long.MAX_VALUE} if there is none. */
@@ -196,10 +195,10 @@ public final class ConsumerConfigRules {
     }
 
     private @Nullable ApiError checkOverlap(String name, List<String> filters) {
-        if (OverlapLimit.appliesAt(featureLevel) && isUnchanged(name, filters)) {
+        if (isUnchanged(name, filters)) {
             return null; // so the consumers of a work queue beyond the limit can still be changed
         }
-        PatternOverlapIndex wanted = overlapLimit.indexOf(filters, featureLevel);
+        PatternOverlapIndex wanted = PatternOverlapIndex.of(filters).limitLookups(lookupsMax);
         for (JetStreamMember other : consumers) {
             if (other.name().equals(name) || StreamSources.isForCopy(other.config())) {
                 continue;

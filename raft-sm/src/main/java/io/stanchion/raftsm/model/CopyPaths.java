@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyPaths {
     static final ApiError CYCLE = JetStreamError.INVALID_CONFIG.with("detected cycle");
 
-    /** A step stands for one byte of a pattern. It also limits the copies of one message. Apply decides by it, so a change needs a new feature level. */
+    /** A step stands for one byte of a pattern. It also limits the copies of one message. Apply decides by it, so it is part of the data format. */
     private static final long STEPS_MAX = 6_400_000;
 
     private static final int COMPARISON_STEPS = 64;

@@ -140,9 +140,6 @@ public final class CopySources {
     }
 
     private List<RemovedSource> removedWith(StreamConfig wanted) {
-        if (!streams.hasCurrentSources()) {
-            return List.of();
-        }
         Map<ByteString, CopyPosition> positions = positions();
         StreamSources.of(wanted).forEach(source -> positions.remove(SourceNames.keyOf(source)));
         positions.values().removeIf(position -> position.getLast() == 0);
@@ -163,11 +160,6 @@ public final class CopySources {
     /** How much that memory would grow with another configuration. */
     public long moreRemovedBytes(StreamConfig wanted) {
         return (long) MemoryCost.REMOVED_SOURCE_BYTES * removedWith(wanted).size() - removedBytes();
-    }
-
-    /** See {@link Streams#withInherited}. */
-    public boolean mayInherit() {
-        return stream.config().hasMirror() && streams.hasCurrentSources();
     }
 
     /** The origins that the leader must read through consumers, in the order of the configuration. */

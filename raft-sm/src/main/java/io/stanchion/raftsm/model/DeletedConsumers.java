@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  * successor with that name must not take it as proof of a delivery. Owned by the apply thread.
  *
  * <p>Names are hashed into a fixed number of slots, so memory is bounded and no entry is evicted. A collision costs only redeliveries
- * after an election. Apply decides by the hash and the constants, so changing them needs a new feature level.
+ * after an election. Apply decides by the hash and the constants, so they are part of the data format.
  */
 final class DeletedConsumers {
     static final ByteString KEY_PREFIX = ByteString.copyFromUtf8("deleted-consumers.");

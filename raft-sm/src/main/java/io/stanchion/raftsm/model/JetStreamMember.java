@@ -18,7 +18,6 @@ import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,19 +58,14 @@ public final class JetStreamMember extends StoredRow {
         return new BudgetOwner(stream.account(), user, user.isEmpty() ? record.getSource() : 0);
     }
 
-    static long costOf(JetStreamMemberRecord record, int featureLevel) {
+    static long costOf(JetStreamMemberRecord record) {
         ConsumerConfig config = record.getConfig();
         int parts = config.getFilterSubjectsCount()
                 + config.getMetadataCount()
                 + config.getBackoffNanosCount()
                 + config.getPriorityGroupsCount();
-        long lists = 0;
-        if (featureLevel < FeatureLevel.MANY_CONSUMERS) {
-            lists = MemoryCost.PREPAID_LISTS_BYTES;
-        } else if (config.getMaxDeliver() > 0 || record.getProgress().getExhaustedCount() > 0) {
-            lists = MemoryCost.EXHAUSTED_RANGES_BYTES;
-        }
-        return lists
+        boolean mayExhaust = config.getMaxDeliver() > 0 || record.getProgress().getExhaustedCount() > 0;
+        return (mayExhaust ? MemoryCost.EXHAUSTED_RANGES_BYTES : 0)
                 + (config.getOrderKeyCount() > 0 ? MemoryCost.KEY_ORDER_BYTES : 0)
                 + (record.hasDeadLetters()
                         ? MemoryCost.ofRanges(1) + MemoryCost.ofDeadLetters(record.getDeadLetters())
@@ -81,9 +75,9 @@ public final class JetStreamMember extends StoredRow {
                         record.getName(), record.getRequester().getUser(), config.getSerializedSize(), parts);
     }
 
-    /** The charge depends only on the row and the feature level, so a restored replica has the same. */
-    void recharge() {
-        charge.set(costOf(record, JetStreamMembers.of(stream).featureLevel()));
+    /** The charge depends only on the row, so a restored replica has the same. */
+    private void recharge() {
+        charge.set(costOf(record));
     }
 
     private static SubjectFilter filterOf(ConsumerConfig config) {
@@ -246,7 +240,6 @@ public final class JetStreamMember extends StoredRow {
                 stream.content().version(),
                 consumer.deliverableUntil(),
                 stream.channel().lastTimestampNanos(),
-                JetStreamMembers.of(stream).featureLevel(),
                 record,
                 pending);
         return new Effect.JetStreamMemberChanged(consumer.state(), state, isCreated);

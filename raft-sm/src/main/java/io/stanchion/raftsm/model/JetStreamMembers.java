@@ -19,7 +19,6 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -75,10 +74,6 @@ public final class JetStreamMembers implements StreamConsumers {
         return byName.tailMap(name, false).values();
     }
 
-    int featureLevel() {
-        return state.featureLevel();
-    }
-
     // Creating, updating and deleting
 
     /** Why the owner of this record cannot have it in memory, instead of the present one if there is any; null if it can. */
@@ -86,13 +81,11 @@ public final class JetStreamMembers implements StreamConsumers {
         JetStreamMember known = byName.get(wanted.getName());
         BudgetOwner owner = JetStreamMember.ownerOf(stream, wanted);
         boolean isOwn = known != null && owner.equals(JetStreamMember.ownerOf(stream, known.record()));
-        long released = known != null && isOwn
-                ? JetStreamMember.costOf(known.record(), featureLevel())
-                : -ConsumerName.NONE.cost();
+        long released = known != null && isOwn ? JetStreamMember.costOf(known.record()) : -ConsumerName.NONE.cost();
         JetStreamMemberRecord updated = known == null
                 ? wanted
                 : wanted.toBuilder().setProgress(known.record().getProgress()).build();
-        long bytes = JetStreamMember.costOf(updated, featureLevel()) - released;
+        long bytes = JetStreamMember.costOf(updated) - released;
         return bytes <= 0 ? null : state.budget().refusal(owner, bytes);
     }
 
@@ -330,9 +323,7 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     private void expectStaleAcks(JetStreamMember gone, EffectCollector out) {
-        if (featureLevel() >= FeatureLevel.NATS_2_15) {
-            state.deletedConsumers().add(gone, out.timeNanos());
-        }
+        state.deletedConsumers().add(gone, out.timeNanos());
     }
 
     /** The caller adds the successor in the same command, so the stream keeps its messages. */
@@ -372,8 +363,7 @@ public final class JetStreamMembers implements StreamConsumers {
 
     /** Whether the messages up to the ack floor were released when they were acknowledged. */
     private boolean keepsOnlyFromFloor(JetStreamMember member) {
-        return featureLevel() >= FeatureLevel.SELECTIVE_RETENTION
-                && stream.config().getRetention() == StreamConfig.Retention.INTEREST
+        return stream.config().getRetention() == StreamConfig.Retention.INTEREST
                 && member.config().getAckPolicy() == ConsumerConfig.AckPolicy.ACK_EXPLICIT
                 && member.config().getMaxDeliver() <= 0
                 && member.record().getProgress().getExhaustedCount() == 0
@@ -467,16 +457,13 @@ public final class JetStreamMembers implements StreamConsumers {
 
     @Override
     public Candidates candidatesFor(ByteString subject) {
-        if (filterCount < WorkBudget.CONSUMERS_PER_MESSAGE || featureLevel() < FeatureLevel.SELECTIVE_RETENTION) {
+        if (filterCount < WorkBudget.CONSUMERS_PER_MESSAGE) {
             return new Candidates(count(), filterCount);
         }
         List<JetStreamMember> found = possiblyMatching(subject);
         int filters = 1; // the search itself
-        boolean countsComparisons = featureLevel() >= FeatureLevel.TOKEN_COSTS;
         for (JetStreamMember member : found) {
-            SubjectFilter filter = member.filter();
-            filters +=
-                    countsComparisons ? filter.comparisons() : filter.patterns().size();
+            filters += member.filter().comparisons();
         }
         return new Candidates(found.size(), filters);
     }

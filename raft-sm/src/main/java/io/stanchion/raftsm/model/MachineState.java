@@ -62,7 +62,7 @@ public final class MachineState {
         deletedConsumers = new DeletedConsumers(changeLog);
         inactivityTimers = new InactivityTimers(header);
         subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
-        streams = new Streams(changeLog, runs, header::newChannelId, header::featureLevel);
+        streams = new Streams(changeLog, runs, header::newChannelId);
         comparison = new DigestComparison(changeLog, header, channels, streams);
         header.count(); // has a row even if nothing was ever changed
     }
@@ -227,11 +227,6 @@ public final class MachineState {
     public void raiseFeatureLevel(int level, String version) {
         header.raise(level, version);
         header.changed();
-        for (Stream stream : streams.stored()) {
-            if (stream.consumers() instanceof JetStreamMembers members) {
-                members.all().forEach(JetStreamMember::recharge);
-            }
-        }
     }
 
     public MemoryBudget budget() {

@@ -1,12 +1,11 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 
 /**
  * What matching one subject with filters costs, in the unit of {@link WorkBudget}. Each filter costs one unit for each token of the subject, and one
- * for every 8 bytes: 5 for {@code orders.123456.paid}. A unit takes up to 250 ns on a slow core. Apply decides by these costs, so changing them needs
- * a new feature level. Immutable.
+ * for every 8 bytes: 5 for {@code orders.123456.paid}. A unit takes up to 250 ns on a slow core. Apply decides by these costs, so they are
+ * part of the data format. Immutable.
  */
 final class MatchingCost {
     private static final int BYTES_PER_UNIT = 8;
@@ -17,38 +16,29 @@ final class MatchingCost {
     /** Covers a stream with a dozen wildcards, so that any number of such streams never makes the search for an ordinary subject fail. */
     private static final int FREE_SEARCH_UNITS = 96;
 
-    // Below FeatureLevel.TOKEN_COSTS, only bytes count: those of the subject, and a fixed number for each filter.
-    private static final int FORMER_BYTES_PER_UNIT = 32;
-    private static final int FORMER_FILTER_BYTES = 16;
-    private static final int FORMER_FREE_SEARCH_UNITS = 16;
-
     private final int bytes;
     private final int tokens;
-    private final boolean countsTokens;
 
-    MatchingCost(ByteString subject, int featureLevel) {
+    MatchingCost(ByteString subject) {
         bytes = subject.size();
         int dots = 0;
         for (int at = 0; at < bytes; at++) {
             dots += subject.byteAt(at) == '.' ? 1 : 0;
         }
         tokens = dots + 1;
-        countsTokens = featureLevel >= FeatureLevel.TOKEN_COSTS;
     }
 
     long of(long filters) {
-        return countsTokens
-                ? filters * (tokens + bytes / BYTES_PER_UNIT)
-                : filters * (FORMER_FILTER_BYTES + bytes) / FORMER_BYTES_PER_UNIT;
+        return filters * (tokens + bytes / BYTES_PER_UNIT);
     }
 
     /** For asking a stream with this many wildcard subjects whether it takes the subject. */
     long ofSearch(int wildcards) {
-        return Math.max(0, of(wildcards) - (countsTokens ? FREE_SEARCH_UNITS : FORMER_FREE_SEARCH_UNITS));
+        return Math.max(0, of(wildcards) - FREE_SEARCH_UNITS);
     }
 
     /** Whether this one subject would block apply for too long. */
     boolean isExcessive(int filters) {
-        return countsTokens && of(filters) > SUBJECT_UNITS_MAX;
+        return of(filters) > SUBJECT_UNITS_MAX;
     }
 }

@@ -16,7 +16,6 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -201,8 +200,7 @@ public final class Resending {
         Channel source = consumer.channel().source();
         Stream stream = source.stream();
         long sequence = letter.getSequence();
-        if (state.featureLevel() < FeatureLevel.LETTER_REFERENCES
-                || letter.getTimeNanos() < 0
+        if (letter.getTimeNanos() < 0
                 || sequence < 1
                 || sequence > Math.min(consumer.lastSent(), source.last())
                 || consumer.isUndelivered(sequence)) {
@@ -274,10 +272,8 @@ public final class Resending {
         } else if (stream.hasTooManyFiltersFor(subject)) {
             return refuse(stream, StreamDeadLetters.TOO_MANY_FILTERS);
         }
-        if (state.featureLevel() >= FeatureLevel.TOKEN_COSTS) {
-            int filters = stream.consumers().candidatesFor(subject).filters();
-            stream.askingWork().spend(state.streams().matchingCostOf(subject).of(filters));
-        }
+        int filters = stream.consumers().candidatesFor(subject).filters();
+        stream.askingWork().spend(new MatchingCost(subject).of(filters));
         List<JetStreamMember> matching = JetStreamMembers.of(stream).matching(subject);
         matching.removeIf(to::equals);
         if (!state.streams().copies().targetsOf(stream).isEmpty()

@@ -11,7 +11,6 @@ import io.stanchion.proto.jetstream.Requester;
 import io.stanchion.proto.record.SubscriptionRecord;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +95,7 @@ public final class SharedDurables {
     public static @Nullable ApiError checkNewName(MachineState state, Stream stream, ConsumerConfig config) {
         String name = config.getDurableName();
         String escaped = new ExposedNames.Durable("", name, "").consumerName();
-        if (escaped == null || stream.defaultSubject().isEmpty() || state.featureLevel() < FeatureLevel.NATS_2_15) {
+        if (escaped == null || stream.defaultSubject().isEmpty()) {
             return null;
         }
         String group = config.getDeliverGroup();

@@ -261,10 +261,6 @@ public sealed class Stream permits ChannelBackedStream {
         return config.getAllowMsgTtl() || config.getAllowMsgSchedules();
     }
 
-    final boolean purgesCopiedSchedules() {
-        return config.getAllowRollup() && streams.hasCurrentSources();
-    }
-
     private long timerNanos() {
         return Math.min(content.timers.expiryNanos, scheduleDueNanos());
     }
@@ -399,7 +395,7 @@ public sealed class Stream permits ChannelBackedStream {
 
     /** Whether it would take too long to find the consumers of this subject. Then {@link #neededOf} may keep messages that nobody needs. */
     final boolean hasTooManyFiltersFor(ByteString subject) {
-        return streams.matchingCostOf(subject)
+        return new MatchingCost(subject)
                 .isExcessive(consumers.candidatesFor(subject).filters());
     }
 
@@ -407,7 +403,7 @@ public sealed class Stream permits ChannelBackedStream {
     final LongPredicate neededOf(ByteString subject, WorkBudget work) {
         StreamConsumers.Candidates asked = consumers.candidatesFor(subject);
         int filters = asked.filters() + streams.copies().filterCount(this);
-        MatchingCost cost = streams.matchingCostOf(subject);
+        MatchingCost cost = new MatchingCost(subject);
         work.spend(cost.of(filters));
         LongPredicate byConsumers =
                 cost.isExcessive(asked.filters()) ? consumers.possiblyNeededOf(subject) : consumers.neededOf(subject);

@@ -432,7 +432,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
                         0,
                         sum.record().size());
         subject = row.subject; // the next message is likely to have it too, and the same object is found fastest
-        if (copy != null && record.headersBytes() > 0 && stream.purgesCopiedSchedules()) {
+        if (copy != null && record.headersBytes() > 0 && stream.config().getAllowRollup()) {
             new TimerRegistration(stream, editor).onCopied(row, record.headers());
         }
         if (!asking.isLeft() && config.getRetention() == StreamConfig.Retention.INTEREST) {

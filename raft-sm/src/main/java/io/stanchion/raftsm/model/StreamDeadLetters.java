@@ -14,7 +14,6 @@ import io.stanchion.proto.stream.StreamReply;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChunkedData;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,8 +57,7 @@ public final class StreamDeadLetters {
         }
         Address address = new Address(member.stream().account(), StreamRecordCursor.firstSubject(letter));
         // The search may use up the work. If that refused the letter, each attempt would fail.
-        boolean mayAsk = state.featureLevel() >= FeatureLevel.TOKEN_COSTS
-                && member.stream().askingWork().isLeft();
+        boolean mayAsk = member.stream().askingWork().isLeft();
         if (!targets.containsKey(address) && !trySearch(address)) {
             return reply.setError(OVERLOADED).build();
         }
@@ -69,9 +67,7 @@ public final class StreamDeadLetters {
                     .build();
         } else if (target.equals(member.stream())) {
             return reply.setLoop(true).build();
-        } else if (target.config().getRetention() == StreamConfig.Retention.INTEREST
-                && !mayAsk
-                && !target.askingWork().isLeft()) {
+        } else if (target.config().getRetention() == StreamConfig.Retention.INTEREST && !mayAsk) {
             return reply.setError(OVERLOADED).build();
         } else if (target.config().hasSubjectTransform()) {
             return reply.setError(errorOf(target, "has a subject transform; use a stream without one"))
@@ -149,10 +145,8 @@ public final class StreamDeadLetters {
             return errorOf(target, "is smaller than the message; raise its max_bytes");
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
                 && target.hasTooManyFiltersFor(record.subject())) {
-            if (state.featureLevel() >= FeatureLevel.REFUSAL_COSTS) {
-                int filters = target.consumers().candidatesFor(record.subject()).filters();
-                target.askingWork().spend(filters); // they were counted, but not matched
-            }
+            int filters = target.consumers().candidatesFor(record.subject()).filters();
+            target.askingWork().spend(filters); // they were counted, but not matched
             return errorOf(target, TOO_MANY_FILTERS);
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
                 && !target.neededOf(record.subject(), target.askingWork())

@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.PatternOverlapIndex;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.JetStreamAccountLimits;
@@ -59,7 +60,8 @@ public final class StreamLoad {
         Refusal noMemory = state.budget().refusal(stream.channel().owner(), moreBytes);
         ApiError error = noMemory != null
                 ? JetStreamError.ofRefusal(noMemory)
-                : state.streams().check(stream.account(), stream, wanted, limits);
+                : state.streams()
+                        .check(stream.account(), stream, wanted, state.streams().addedSubjects(stream, wanted), limits);
         if (error == null) {
             stream.configure(wanted, silent);
         }
@@ -166,7 +168,8 @@ public final class StreamLoad {
     public @Nullable ApiError putConsumer(ExportedConsumer consumer, Requester requester, long source, long term) {
         removeConsumer(consumer.getName());
         JetStreamMembers members = JetStreamMembers.of(state, stream);
-        ConsumerConfigRules rules = new ConsumerConfigRules(state, stream, members.all(), OverlapLimit.FULL);
+        ConsumerConfigRules rules =
+                new ConsumerConfigRules(state, stream, members.all(), PatternOverlapIndex.LOOKUPS_MAX);
         ConsumerConfig config = rules.withDefaults(consumer.getConfig());
         ApiError error =
                 rules.isFull() ? JetStreamError.TOO_MANY_CONSUMERS.toProto() : rules.check(consumer.getName(), config);
@@ -209,10 +212,11 @@ public final class StreamLoad {
     public @Nullable ApiError finish(LoadProto.Finish step) {
         Streams streams = state.streams();
         StreamConfig config = stream.config();
+        PatternOverlapIndex added = streams.addedSubjects(stream, config);
         ApiError error = streams.get(stream.account(), config.getName()) != null
                 ? JetStreamError.RESTORE_NAME_IN_USE.toProto()
-                : streams.check(stream.account(), stream, config, limits);
-        error = error != null ? error : state.bridge().check(stream.account(), null, config);
+                : streams.check(stream.account(), stream, config, added, limits);
+        error = error != null ? error : state.bridge().check(stream.account(), null, config, added);
         if (error != null) {
             return error;
         }

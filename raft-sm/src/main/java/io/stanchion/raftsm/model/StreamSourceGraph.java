@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -141,18 +140,15 @@ final class StreamSourceGraph {
                         + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
             }
         }
-        if (streams.hasCurrentSources()
-                ? filters.containsKey(wanted.getName())
-                : leadsTo(account, filters.keySet(), wanted.getName())) {
+        if (filters.containsKey(wanted.getName())) {
             return CopyPaths.CYCLE;
         }
         Stream present = streams.get(account, wanted.getName());
         boolean keepsSources = present != null
-                && (!streams.hasCurrentSources()
-                        || present.config().getSubjectTransform().equals(wanted.getSubjectTransform()))
+                && present.config().getSubjectTransform().equals(wanted.getSubjectTransform())
                 && new LinkedHashSet<>(StreamSources.inAccount(present.config()))
                         .containsAll(StreamSources.inAccount(wanted));
-        return streams.hasWorkShares() && !filters.isEmpty() && !keepsSources ? checkCopies(account, wanted) : null;
+        return filters.isEmpty() || keepsSources ? null : checkCopies(account, wanted);
     }
 
     /** Counts the paths that begin at each stream, whatever their filters are. A stream is counted after all that copy from it. */
@@ -184,21 +180,5 @@ final class StreamSourceGraph {
         // The remaining streams are in a cycle, or lead to one. There the filters decide.
         uncountedReaders.values().removeIf(readers -> readers == 0);
         return uncountedReaders.isEmpty() ? null : new CopyPaths(configs.values()).check(uncountedReaders.keySet());
-    }
-
-    /** Whether a stream is among these origins, or among those from which they copy in turn. */
-    private boolean leadsTo(String account, Set<String> origins, String name) {
-        Set<String> seen = new LinkedHashSet<>(origins);
-        ArrayDeque<String> open = new ArrayDeque<>(origins);
-        while (!open.isEmpty() && !seen.contains(name)) {
-            Stream stream = streams.get(account, open.remove());
-            if (stream != null) {
-                StreamSources.inAccount(stream.config()).stream()
-                        .map(StreamSource::getName)
-                        .filter(seen::add)
-                        .forEach(open::add);
-            }
-        }
-        return seen.contains(name);
     }
 }

@@ -23,7 +23,6 @@ import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StoreTotals;
 import io.stanchion.raftsm.model.row.StreamRowCache;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -31,8 +30,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,6 @@ public final class Streams {
     private final DirtyRows changeLog;
     private final RunIndex runs;
     private final LongSupplier ids;
-    private final IntSupplier featureLevel;
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
 
@@ -85,11 +83,10 @@ public final class Streams {
     }
 
     /** @param ids gives IDs that no channel has had */
-    public Streams(DirtyRows changeLog, RunIndex runs, LongSupplier ids, IntSupplier featureLevel) {
+    public Streams(DirtyRows changeLog, RunIndex runs, LongSupplier ids) {
         this.changeLog = changeLog;
         this.runs = runs;
         this.ids = ids;
-        this.featureLevel = featureLevel;
     }
 
     public @Nullable Stream get(String account, String name) {
@@ -228,24 +225,13 @@ public final class Streams {
         return shareOf(account, counterWork);
     }
 
-    private WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
-        return hasWorkShares()
-                ? shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1, featureLevel.getAsInt()))
-                : shares.computeIfAbsent("", all -> WorkBudget.ofEntry());
-    }
-
-    boolean hasWorkShares() {
-        return featureLevel.getAsInt() >= FeatureLevel.WORK_SHARES;
-    }
-
-    /** Whether removed sources keep their positions, streams may source each other, and mirrors inherit {@code mirror_direct}. */
-    boolean hasCurrentSources() {
-        return featureLevel.getAsInt() >= FeatureLevel.NATS_2_15;
+    private static WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
+        return shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1));
     }
 
     /** A mirror answers direct gets if its origin does, whatever the request says. */
     public StreamConfig withInherited(String account, StreamConfig wanted) {
-        Stream origin = wanted.hasMirror() && !wanted.getMirror().hasExternal() && hasCurrentSources()
+        Stream origin = wanted.hasMirror() && !wanted.getMirror().hasExternal()
                 ? get(account, wanted.getMirror().getName())
                 : null;
         return origin == null
@@ -261,17 +247,10 @@ public final class Streams {
         work.clear();
     }
 
-    MatchingCost matchingCostOf(ByteString subject) {
-        return new MatchingCost(subject, featureLevel.getAsInt());
-    }
-
     /** Pays for asking each stream of an account whether it {@link Stream#takes} a subject. Returns false if the present entry has asked too much. */
     boolean trySpendOnSearch(String account, ByteString subject) {
-        if (!hasWorkShares()) {
-            return true;
-        }
         WorkBudget asking = askingWork(account);
-        MatchingCost matching = matchingCostOf(subject);
+        MatchingCost matching = new MatchingCost(subject);
         long cost = 0;
         for (Stream stream : of(account)) {
             cost += matching.ofSearch(stream.wildcardSubjects());
@@ -343,12 +322,17 @@ public final class Streams {
      * Returns why a stream cannot have this configuration, or null if it can.
      *
      * @param stream null for a new one
+     * @param added see {@link #addedSubjects}
      */
     public @Nullable ApiError check(
-            String account, @Nullable Stream stream, StreamConfig wanted, JetStreamLimits limits) {
+            String account,
+            @Nullable Stream stream,
+            StreamConfig wanted,
+            PatternOverlapIndex added,
+            JetStreamLimits limits) {
         ApiError error = stream == null ? checkFirstSequence(wanted) : checkUpdate(stream.config(), wanted);
-        if (error == null) {
-            error = checkOverlap(account, stream, wanted);
+        if (error == null && !added.patterns().isEmpty()) {
+            error = checkOverlap(account, stream, added);
         }
         if (error == null) {
             error = copies.check(account, wanted);
@@ -392,17 +376,11 @@ public final class Streams {
                 : null;
     }
 
-    private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, StreamConfig wanted) {
-        int level = featureLevel.getAsInt();
-        if (OverlapLimit.appliesAt(level) && stream != null && ownsAll(stream, wanted.getSubjectsList())) {
-            return null; // so an account beyond the limit can still change its streams
-        }
-        PatternOverlapIndex subjects = OverlapLimit.FULL.indexOf(wanted.getSubjectsList(), level);
-        boolean usesIndex = level >= FeatureLevel.MANY_CONSUMERS;
-        for (Stream other : usesIndex ? candidatesFor(account, wanted.getSubjectsList()) : of(account)) {
-            if (other != stream && subjects.overlapsAny(other.config().getSubjectsList())) {
+    private @Nullable ApiError checkOverlap(String account, @Nullable Stream stream, PatternOverlapIndex added) {
+        for (Stream other : candidatesFor(account, added.patterns())) {
+            if (other != stream && added.overlapsAny(other.config().getSubjectsList())) {
                 return JetStreamError.SUBJECTS_OVERLAP.toProto();
-            } else if (subjects.isExhausted()) {
+            } else if (added.isExhausted()) {
                 return JetStreamError.INVALID_CONFIG.with(
                         "too many subjects to compare in the streams of this account, use fewer");
             }
@@ -410,10 +388,18 @@ public final class Streams {
         return null;
     }
 
-    /** A staged stream does not own its subjects yet. */
-    private boolean ownsAll(Stream stream, List<String> subjects) {
-        return byId.containsKey(stream.channel().id())
-                && new LinkedHashSet<>(stream.config().getSubjectsList()).containsAll(subjects);
+    /**
+     * The subjects of a configuration that its stream does not own yet. Only these need a check for overlaps, so an account that is too large
+     * for that check can still change its streams. A command uses one index for streams and channels, and so has one limit for both.
+     *
+     * @param stream null for a new one. A staged stream owns no subjects either
+     */
+    public PatternOverlapIndex addedSubjects(@Nullable Stream stream, StreamConfig wanted) {
+        Set<String> added = new LinkedHashSet<>(wanted.getSubjectsList());
+        if (stream != null && byId.containsKey(stream.channel().id())) {
+            stream.config().getSubjectsList().forEach(added::remove);
+        }
+        return PatternOverlapIndex.of(List.copyOf(added));
     }
 
     /** The name of a stream's channel. As for any channel, it tells which account is charged. */
@@ -532,10 +518,6 @@ public final class Streams {
             }
         }
         Collections.rotate(beyond, (int) ((out.timeNanos() * HASH_FACTOR) >>> Integer.SIZE));
-        if (!hasWorkShares()) {
-            work.clear();
-            return beyond.stream().allMatch(stream -> stream.enforce(out));
-        }
         Map<String, WorkBudget> ofCommands = work;
         List<String> accounts = beyond.stream()
                 .map(Stream::account)
@@ -543,7 +525,7 @@ public final class Streams {
                 .limit(TICK_ACCOUNTS_MAX)
                 .toList();
         work = new TreeMap<>();
-        accounts.forEach(account -> work.put(account, WorkBudget.ofShare(accounts.size(), featureLevel.getAsInt())));
+        accounts.forEach(account -> work.put(account, WorkBudget.ofShare(accounts.size())));
         boolean isFinished = true;
         for (Stream stream : beyond) {
             isFinished &= work.containsKey(stream.account()) && stream.enforce(out);

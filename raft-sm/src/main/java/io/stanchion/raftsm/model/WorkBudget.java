@@ -2,7 +2,6 @@ package io.stanchion.raftsm.model;
 
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
@@ -36,29 +35,22 @@ public final class WorkBudget {
     private static final int STEP_COMPARISONS = 8;
 
     private final boolean isShare;
-    private final boolean countsWalks;
     private boolean hasRunOut;
     private long left;
     private BooleanSupplier isInterrupted = () -> false;
 
     private WorkBudget(long left) {
-        this(left, false, false);
+        this(left, false);
     }
 
-    private WorkBudget(long left, boolean isShare, boolean countsWalks) {
+    private WorkBudget(long left, boolean isShare) {
         this.isShare = isShare;
-        this.countsWalks = countsWalks;
         this.left = left;
     }
 
-    /** For all commands of an entry together, while the cluster has no feature level for shares. */
-    static WorkBudget ofEntry() {
-        return new WorkBudget(ENTRY_ROWS * ROW);
-    }
-
-    /** For the commands of one account in a batch, or for a part of a tick. Apply decides by these costs, so changing them needs a new feature level. */
-    static WorkBudget ofShare(int parts, int featureLevel) {
-        return new WorkBudget(ENTRY_ROWS * ROW / parts, true, featureLevel >= FeatureLevel.WALK_COSTS);
+    /** For the commands of one account in a batch, or for a part of a tick. Apply decides by these costs, so they are part of the data format. */
+    static WorkBudget ofShare(int parts) {
+        return new WorkBudget(ENTRY_ROWS * ROW / parts, true);
     }
 
     /** For a reader that blocks apply. */
@@ -105,7 +97,7 @@ public final class WorkBudget {
 
     /** For moving from a run to the next one in a search, besides its row and its messages. */
     void spendOnWalk(RunManifest run, Order order) {
-        if (countsWalks) {
+        if (isShare) {
             spend((long) WALKED_SUBJECT * run.subjectCount() + (order == Order.DESCENDING ? BACKWARD_SEEK : 0));
         }
     }

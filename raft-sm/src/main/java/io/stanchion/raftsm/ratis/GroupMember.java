@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftPeer;
  * A member of the Raft group with its addresses. The Raft log contains both: Ratis' address of a peer holds the Raft
  * port, and its "client address" holds the peer port.
  *
- * @param peerPort 0 if the log does not contain it, or the node is standalone
+ * @param peerPort 0 if the node is standalone
  * @param raftId its Raft peer ID, see {@link RaftPeerIds}; empty if it is unknown
  */
 public record GroupMember(String nodeId, String host, int peerPort, int raftPort, String raftId) {
@@ -28,10 +28,12 @@ public record GroupMember(String nodeId, String host, int peerPort, int raftPort
         return new GroupMember(nodeId, host, peerPort, raftPort, id);
     }
 
-    /** Whether both are the same node at the same address. Logs of early versions have no peer port; then only the rest is compared. */
+    /** Whether both are the same node at the same address. */
     public boolean hasSameAddress(GroupMember other) {
-        boolean samePeerPort = peerPort == other.peerPort || peerPort == 0 || other.peerPort == 0;
-        return nodeId.equals(other.nodeId) && host.equals(other.host) && raftPort == other.raftPort && samePeerPort;
+        return nodeId.equals(other.nodeId)
+                && host.equals(other.host)
+                && raftPort == other.raftPort
+                && peerPort == other.peerPort;
     }
 
     /** Uses the node ID as the peer ID if {@code raftId} is empty. */

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.raftsm.model.version.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -17,9 +18,13 @@ public final class RaftPeerIds {
 
     private RaftPeerIds() {}
 
-    /** The ID of the Raft group of a cluster, which is also the name of the directory of its log. */
+    /**
+     * The ID of the Raft group of a cluster, which is also the name of the directory of its log. It depends on the {@link DataFormat}, so a
+     * running node of another format can neither get votes nor replace entries.
+     */
     public static UUID groupId(String clusterId) {
-        return UUID.nameUUIDFromBytes(("stanchion " + clusterId).getBytes(StandardCharsets.UTF_8));
+        return UUID.nameUUIDFromBytes(
+                ("stanchion " + DataFormat.VERSION + " " + clusterId).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Creates a peer ID that this node never had. */

@@ -6,6 +6,7 @@ import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.raftsm.store.SpaceReclaimer.BlobFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,8 +40,6 @@ import org.rocksdb.WriteOptions;
  * the unlock of what it returned, and closing waits for them.
  */
 final class Database implements AutoCloseable {
-    /** What this version writes and reads. */
-    static final int FORMAT = 1;
 
     /** RocksDB's file that names the current manifest. */
     private static final String LIST_NAME = "CURRENT";
@@ -171,9 +170,8 @@ final class Database implements AutoCloseable {
             throw new CorruptStoreException("the database in " + directory + " does not say which format it has");
         }
         int format = stored.length == Integer.BYTES ? ByteBuffer.wrap(stored).getInt() : -1;
-        if (format != FORMAT) {
-            throw new IOException("the database in " + directory + " has format " + format
-                    + "; this version reads format " + FORMAT + " only");
+        if (format != DataFormat.VERSION) {
+            throw new IOException(DataFormat.refusal("the database in " + directory, format));
         }
     }
 
@@ -221,7 +219,8 @@ final class Database implements AutoCloseable {
 
     /** The format reaches the disk in the same flush as the first position. */
     private void writeFormat() throws IOException {
-        byte[] format = ByteBuffer.allocate(Integer.BYTES).putInt(FORMAT).array();
+        byte[] format =
+                ByteBuffer.allocate(Integer.BYTES).putInt(DataFormat.VERSION).array();
         try (WriteBatch batch = new WriteBatch()) {
             batch.put(family(ChangeSet.Table.META), TableKeys.FORMAT, format);
             if (encryption.isOn()) {

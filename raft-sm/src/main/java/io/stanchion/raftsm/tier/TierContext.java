@@ -31,7 +31,7 @@ public record TierContext(
     static long ownerOf(TierReader store) throws IOException {
         long owner = store.query(Tiers::summary).owner();
         if (owner == 0) {
-            throw new IOException("the data of this cluster has no founding time; back it up and restore it");
+            throw new IOException("the log of this cluster has no entry yet");
         }
         return owner;
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -43,7 +42,6 @@ final class BatchMerger {
     static final long CHECK_NANOS = 1_000_000L;
 
     private final RaftClientAsynchronousProtocol raftLog;
-    private final BooleanSupplier mayMerge;
     private final LongSupplier nanoTime;
     private final Executor timer;
 
@@ -85,14 +83,9 @@ final class BatchMerger {
         }
     }
 
-    /**
-     * @param mayMerge whether all members can apply merged entries
-     * @param timer runs a task after {@link #CHECK_NANOS}
-     */
-    BatchMerger(
-            RaftClientAsynchronousProtocol raftLog, BooleanSupplier mayMerge, LongSupplier nanoTime, Executor timer) {
+    /** @param timer runs a task after {@link #CHECK_NANOS} */
+    BatchMerger(RaftClientAsynchronousProtocol raftLog, LongSupplier nanoTime, Executor timer) {
         this.raftLog = raftLog;
-        this.mayMerge = mayMerge;
         this.nanoTime = nanoTime;
         this.timer = timer;
     }
@@ -118,7 +111,7 @@ final class BatchMerger {
         batch.streak = previous == null ? 0 : nextStreak(batch, previous);
         markOverlaps(batch, expected.values());
         markOverlaps(batch, waiting);
-        if (batch.isBusy() && !isStopped && mayMerge.getAsBoolean()) {
+        if (batch.isBusy() && !isStopped) {
             waiting.add(batch);
             appendIfDue();
             return true;

@@ -121,7 +121,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         this.accepting = newLoop("raft-accept", sockets);
         this.urgent = new BalancedEventLoopGroup("raft-urgent", THREADS_MAX, sockets.handlers());
         this.entries = newLoop("raft-log", sockets);
-        this.merger = new BatchMerger(this::append, settings.mayMerge(), System::nanoTime, this::scheduleMergeCheck);
+        this.merger = new BatchMerger(this::append, System::nanoTime, this::scheduleMergeCheck);
         this.raftRequestHandler = new RaftRequestHandler(server, settings.guard(), merger::submit);
         disk.allowCoreThreadTimeOut(true);
         this.connections = new Bootstrap()

@@ -7,7 +7,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftPeer;
 
@@ -20,7 +19,6 @@ import org.apache.ratis.protocol.RaftPeer;
  * @param security empty if only this machine can reach the port
  * @param locator returns a peer at its present address, which may differ from the address in the log. Called by event loops
  * @param guard may refuse votes and entries
- * @param mayMerge whether all members can apply an entry with the batches of several gateways
  */
 public record TransportSettings(
         String host,
@@ -28,26 +26,21 @@ public record TransportSettings(
         Sockets sockets,
         Optional<Security> security,
         UnaryOperator<RaftPeer> locator,
-        RequestGuard guard,
-        BooleanSupplier mayMerge) {
+        RequestGuard guard) {
     /** The server does not listen. Any client of an unsecured port can append to the log. */
     public static final int NO_PORT = 0;
 
     /** For peers that are at the addresses in the log. */
     public TransportSettings(String host, int port, Sockets sockets, Optional<Security> security) {
-        this(host, port, sockets, security, UnaryOperator.identity(), RequestGuard.NONE, () -> false);
+        this(host, port, sockets, security, UnaryOperator.identity(), RequestGuard.NONE);
     }
 
     public TransportSettings with(UnaryOperator<RaftPeer> otherLocator) {
-        return new TransportSettings(host, port, sockets, security, otherLocator, guard, mayMerge);
+        return new TransportSettings(host, port, sockets, security, otherLocator, guard);
     }
 
     public TransportSettings guardedBy(RequestGuard otherGuard) {
-        return new TransportSettings(host, port, sockets, security, locator, otherGuard, mayMerge);
-    }
-
-    public TransportSettings mergingIf(BooleanSupplier condition) {
-        return new TransportSettings(host, port, sockets, security, locator, guard, condition);
+        return new TransportSettings(host, port, sockets, security, locator, otherGuard);
     }
 
     /**

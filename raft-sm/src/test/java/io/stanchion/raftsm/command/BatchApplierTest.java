@@ -18,10 +18,8 @@ import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.proto.command.TickProto;
 import io.stanchion.raftsm.MemoryStore;
-import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -155,17 +153,15 @@ final class BatchApplierTest {
     }
 
     @Test
-    void shouldReplyWithTheNumberOfANewSessionOnlyFromItsFeatureLevelOn() throws Exception {
+    void shouldReplyWithTheNumberOfANewSession() throws Exception {
         CommandProto close = CommandProto.newBuilder()
                 .setCloseSession(CloseSessionProto.newBuilder().setClientId("alice"))
                 .build();
-        int level = FeatureLevel.SESSION_NUMBERS;
 
-        BatchReply before = apply(batch(7, 1, StreamLog.upgradeTo(level - 1), ALICE, close));
-        BatchReply after = apply(batch(7, 2, StreamLog.upgradeTo(level), ALICE, close));
+        apply(batch(7, 1, ALICE, close));
+        BatchReply second = apply(batch(7, 2, ALICE, close));
 
-        assertThat(before.getReplies(1).getSerializedSize()).isZero();
-        assertThat(after.getReplies(1).getOpenedSession()).isEqualTo(2);
+        assertThat(second.getReplies(0).getOpenedSession()).isEqualTo(2);
         assertThat(state.sessionTable().lastNumber()).isEqualTo(2);
         store.write(state.drainChanges());
         assertThat(store.restore().sessionTable().lastNumber()).isEqualTo(2);

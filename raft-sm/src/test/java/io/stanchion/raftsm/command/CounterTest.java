@@ -25,7 +25,6 @@ class CounterTest {
 
     @Test
     void shouldLimitTheSourcesThatTheIncrementsOfOneEntryStoreAgain() {
-        log.apply(StreamLog.upgrade());
         log.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(StreamLog.streamConfig())));
         log.publish(List.of("s.a"));
         apply(StreamCommand.newBuilder()

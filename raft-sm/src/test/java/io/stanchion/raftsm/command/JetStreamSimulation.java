@@ -26,7 +26,6 @@ import io.stanchion.raftsm.model.ExportedConsumers;
 import io.stanchion.raftsm.model.JetStreamMembers;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -139,9 +138,6 @@ final class JetStreamSimulation {
         log = new StreamLog(random.split());
         retention = pick(List.of(Retention.LIMITS, Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE));
         leader = new JetStreamLeader(log, this::receive);
-        if (random.nextInt(4) > 0) {
-            leader.apply(StreamLog.upgrade());
-        }
         StreamConfig.Builder config = StreamLog.streamConfig().setRetention(retention);
         if (retention == Retention.LIMITS) {
             config.setMaxMsgs(pick(List.of(-1, -1, 40))).setMaxMsgsPerSubject(pick(List.of(-1, -1, 1, 5)));
@@ -248,7 +244,7 @@ final class JetStreamSimulation {
                     DeliverPolicy.DELIVER_LAST,
                     DeliverPolicy.DELIVER_LAST_PER_SUBJECT)));
         }
-        if (isUpgraded() && config.getDeliverSubject().isEmpty() && random.nextBoolean()) {
+        if (config.getDeliverSubject().isEmpty() && random.nextBoolean()) {
             config.addPriorityGroups("g")
                     .setPriorityPolicyValue(random.nextInt(1, 4))
                     .setPriorityTimeoutNanos(ACK_WAIT_NANOS / 8);
@@ -285,12 +281,8 @@ final class JetStreamSimulation {
         }
     }
 
-    private boolean isUpgraded() {
-        return log.state().featureLevel() >= FeatureLevel.NATS_2_15;
-    }
-
     private void pauseOrResetSometimes(Client client) {
-        int choice = isUpgraded() ? random.nextInt(4) : -1;
+        int choice = random.nextInt(4);
         if (choice == 0) {
             client.pausedUntilNanos = random.nextBoolean() ? 0 : log.nowNanos + random.nextLong(ACK_WAIT_NANOS);
             leader.apply(StreamLog.pause(client.name, client.pausedUntilNanos));

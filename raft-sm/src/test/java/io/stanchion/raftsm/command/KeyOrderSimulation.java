@@ -53,7 +53,6 @@ final class KeyOrderSimulation {
         retention = pick(List.of(Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE));
         keys = pick(List.of(1, 4, 30));
         leader = new JetStreamLeader(log, this::receive);
-        leader.apply(StreamLog.upgrade());
         leader.apply(StreamLog.command(
                 StreamCommand.newBuilder().setCreate(StreamLog.streamConfig().setRetention(retention))));
         leader.apply(StreamLog.put(

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.proto.record.MachineRecord;
 import io.stanchion.raftsm.MemoryStore;
+import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.version.NewerVersionException;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** An old node must not go on where it can't follow. */
@@ -43,5 +45,13 @@ final class RaiseFeatureLevelTest {
         assertThatThrownBy(() -> MachineState.restore(store, IndexStore.EMPTY, rows))
                 .isInstanceOf(NewerVersionException.class)
                 .hasMessageContaining("start this node with that version");
+    }
+
+    /** When a second level is added, the fixtures must raise their machines to it. Otherwise most tests would run rules that no user gets. */
+    @Test
+    void shouldStartTheMachinesOfTheTestsAtTheLatestLevel() {
+        assertThat(store.restore().featureLevel()).isEqualTo(FeatureLevel.known());
+        assertThat(new StreamLog(new SplittableRandom(1)).state().featureLevel())
+                .isEqualTo(FeatureLevel.known());
     }
 }

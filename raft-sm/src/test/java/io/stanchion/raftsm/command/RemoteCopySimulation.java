@@ -63,14 +63,12 @@ final class RemoteCopySimulation {
         retention = List.of(Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE)
                 .get(random.nextInt(3));
         leader = new JetStreamLeader(origin, frames::add);
-        leader.apply(StreamLog.upgrade());
         leader.apply(StreamCommands.create(StreamLog.streamConfig().setRetention(retention)));
         (random.nextBoolean() ? config.getMirrorBuilder() : config.addSourcesBuilder())
                 .setName(StreamLog.STREAM)
                 .setFilterSubject(COPIED)
                 .getExternalBuilder()
                 .setApi("far");
-        copy.apply(StreamLog.upgrade());
         copy.apply(StreamCommands.create(config));
         connect();
     }

@@ -22,7 +22,6 @@ import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.ObjectBlock;
 import io.stanchion.raftsm.model.row.ObjectId;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +43,6 @@ import java.util.TreeMap;
  * start 1                                    subscription 1
  * close alice / close alice orders ack.1 / unsubscribe alice orders ack.1
  * missed alice 1 / answered alice 1 / ping c1 / tick
- * upgrade                                    raises the feature level to the latest
  * takeover / takeover of-term=1              proposed by the leader of term 1; configure has it, too
  * delete orders 1                            channel 1, if it has been idle for too long
  * remove orders force / remove orders client=alice durable=d group=g
@@ -96,7 +94,6 @@ final class Script {
             case "tick" -> new Tick();
             case "offload" -> offload(names, options);
             case "release" -> new ReleaseObjects(List.of(object(options)), nanos(options.get("grace")));
-            case "upgrade" -> new RaiseFeatureLevel(FeatureLevel.known(), FeatureLevel.versionOf(FeatureLevel.known()));
             case "assign" -> new AssignLinks(names.get(0), names.get(1), 1, number(options, "replaces", 0));
             case "await-import" -> new AwaitImport();
             case "end-import" -> new EndImport();

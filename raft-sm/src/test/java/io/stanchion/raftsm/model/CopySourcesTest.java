@@ -9,7 +9,6 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.RaiseFeatureLevelProto;
 import io.stanchion.proto.jetstream.ExternalStream;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
@@ -22,7 +21,6 @@ import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.testkit.SeededTest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -145,12 +143,8 @@ class CopySourcesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true, s.a, 1", "true, false, s.a, 2", "false, true, s.a, 2", "true, true, s.out, 2"})
-    void shouldDeleteAFiredScheduleFromAMirrorThatAllowsRollups(
-            boolean isUpgraded, boolean allowsRollup, String scheduler, long kept) {
-        if (isUpgraded) {
-            raiseLevel();
-        }
+    @CsvSource({"true, s.a, 1", "false, s.a, 2", "true, s.out, 2"})
+    void shouldDeleteAFiredScheduleFromAMirrorThatAllowsRollups(boolean allowsRollup, String scheduler, long kept) {
         apply(StreamCommands.create(target().setMirror(ONLY_A).setAllowRollup(allowsRollup)));
         String headers = "NATS/1.0\r\nNats-Scheduler: " + scheduler + "\r\nNats-Schedule-Next: purge\r\n\r\n";
         CommandProto.Builder step = StreamCommands.publish(List.of(
@@ -168,14 +162,6 @@ class CopySourcesTest {
         assertThat(content().contains(4)).isTrue();
     }
 
-    private void raiseLevel() {
-        apply(CommandProto.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevelProto.newBuilder()
-                        .setLevel(FeatureLevel.known())
-                        .setVersion(FeatureLevel.versionOf(FeatureLevel.known())))
-                .build());
-    }
-
     @ParameterizedTest
     @CsvSource({
         "s.>, '', t.>, '', false",
@@ -189,7 +175,6 @@ class CopySourcesTest {
     })
     void shouldRefuseOnlyACycleInWhichAMessageCanCirculate(
             String there, String thereAs, String back, String backAs, boolean isRefused) {
-        raiseLevel();
         apply(StreamCommands.create(target().addSources(source(NAME, there, thereAs))));
         StreamReply reply = apply(StreamCommands.update(StreamCommands.config().addSources(source("T", back, backAs))));
 
@@ -198,7 +183,6 @@ class CopySourcesTest {
 
     @Test
     void shouldRefuseATransformOfTheStreamThatClosesACycle() {
-        raiseLevel();
         apply(StreamCommands.create(target().addSources(source(NAME, "s.a", "t.a"))));
         StreamConfig.Builder origin = StreamCommands.config().addSources(source("T", "t.>", ""));
         assertThat(apply(StreamCommands.update(origin)).hasError()).isFalse();
@@ -217,7 +201,6 @@ class CopySourcesTest {
     @SeededTest
     void shouldStoreEachMessageOfARemoteOriginOnce(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        raiseLevel();
         StreamSource remote = ONLY_A.toBuilder()
                 .setExternal(ExternalStream.newBuilder().setApi("far"))
                 .build();
@@ -258,10 +241,6 @@ class CopySourcesTest {
             long maxAgeSeconds, long windowSeconds, boolean isSame) {
         StreamConfig.Builder config = target().addSources(ONLY_A).setMaxAgeNanos(SECONDS.toNanos(maxAgeSeconds));
         apply(StreamCommands.create(config.clone().setDuplicateWindowNanos(SECONDS.toNanos(windowSeconds))));
-        assertThat(apply(StreamCommands.create(config)).hasError())
-                .as("as on earlier nodes")
-                .isTrue();
-        raiseLevel();
 
         StreamReply reply = apply(StreamCommands.create(config));
 
@@ -273,7 +252,6 @@ class CopySourcesTest {
     @SeededTest
     void shouldMirrorHugeGapsAndAnyTimes(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        raiseLevel();
         StreamConfig.Builder config = target().setMaxAgeNanos(random.nextInt(3) * 10L)
                 .setMaxMsgs(random.nextInt(9))
                 .setRetentionValue(random.nextInt(3))

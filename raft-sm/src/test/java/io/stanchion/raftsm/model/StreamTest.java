@@ -552,7 +552,7 @@ class StreamTest {
         apply(StreamCommands.create(config().setRetention(StreamConfig.Retention.INTEREST)));
         putConsumer("C", 1_024);
 
-        apply(publish(2_000, i -> i == 1_999 ? "s.wanted.1" : "s.other." + i));
+        apply(publish(2_000, i -> i == 1_999 ? "s.wanted.1" : "s.other." + i + ".x".repeat(30)));
 
         assertThat(tickUntilFinished()).isGreaterThan(1);
         assertThat(stream().content().messages()).isOne();

@@ -15,7 +15,6 @@ import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
 import io.stanchion.raftsm.command.BatchApplier;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +33,6 @@ class WorkSharesTest {
 
     @BeforeEach
     void createStreams() throws IOException {
-        state.raiseFeatureLevel(FeatureLevel.WORK_SHARES, "");
         apply(
                 in(EVE, StreamCommands.create(StreamCommands.config())),
                 in(ANN, StreamCommands.create(StreamCommands.config())));
@@ -133,9 +131,6 @@ class WorkSharesTest {
         CommandProto backwards = in(
                 EVE,
                 StreamCommands.purge(PurgeProto.newBuilder().setFilter("s.a.*").setKeep(1)));
-        assertThat(List.of(apply(forwards), apply(backwards))).noneMatch(StreamReply::hasResume);
-
-        state.raiseFeatureLevel(FeatureLevel.WALK_COSTS, "");
 
         assertThat(List.of(apply(forwards), apply(backwards))).allMatch(StreamReply::hasResume);
     }

@@ -13,10 +13,8 @@ import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamCommands.Message;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
-import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ScheduleStep;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,7 +89,6 @@ class MessageTimersSimulationTest {
         }
 
         void play() throws IOException {
-            apply(new RaiseFeatureLevel(FeatureLevel.NATS_2_15, "0.1.0").toProto());
             apply(StreamCommands.create(config));
             for (int step = 0; step < 500; step++) {
                 nowNanos += random.nextLong(SECOND);

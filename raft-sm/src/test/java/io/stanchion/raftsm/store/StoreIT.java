@@ -20,6 +20,7 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.Digest;
+import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.testkit.SeededTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -469,7 +470,7 @@ class StoreIT {
             batch.put(
                     database.family(ChangeSet.Table.META),
                     TableKeys.FORMAT,
-                    ByteBuffer.allocate(4).putInt(7).array());
+                    ByteBuffer.allocate(4).putInt(1).array());
             database.write(batch);
         }
         database.close();
@@ -477,7 +478,8 @@ class StoreIT {
         assertThatThrownBy(() -> new Driven(directory))
                 .isInstanceOf(IOException.class)
                 .hasMessage("the database in " + directory.resolve("db")
-                        + " has format 7; this version reads format 1 only");
+                        + " was written by an earlier build: it has format 1, and this build reads only format "
+                        + DataFormat.VERSION);
     }
 
     @Test

@@ -24,12 +24,10 @@ import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.cipher.Plaintext;
 import io.stanchion.raftsm.command.BatchApplier;
-import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.WorkBudget;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.store.StreamModel.Stored;
 import io.stanchion.testkit.Seeds;
 import java.io.IOException;
@@ -98,9 +96,6 @@ class StreamPropertyTest {
         void play(int steps) throws IOException {
             apply(StreamCommands.create(model.config.toBuilder()));
             for (int step = 0; step < steps; step++) {
-                if (step == steps / 2) {
-                    apply(new RaiseFeatureLevel(FeatureLevel.WORK_SHARES, "0.1.0").toProto());
-                }
                 nowNanos += random.nextInt(3) * StreamWorkload.SECOND;
                 step();
                 while (isTickDue) {

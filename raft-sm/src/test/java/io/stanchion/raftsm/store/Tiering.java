@@ -14,7 +14,6 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.StreamCommands;
-import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.Channel;
@@ -96,7 +95,7 @@ final class Tiering implements AutoCloseable {
     void elect() {
         term++;
         offloader = new Offloader(context, leader().store().tiers(), term, Runnable::run);
-        apply(StreamLog.upgrade());
+        apply(StreamCommands.TICK); // the first entry of the term
     }
 
     void crashLeader() throws IOException {

@@ -32,9 +32,8 @@ final class BatchMergerTest {
     private final Queue<Entry> inFlight = new ArrayDeque<>();
     private final List<String> appended = new ArrayList<>();
     private final Queue<Runnable> timers = new ArrayDeque<>();
-    private boolean mayMerge = true;
     private long now;
-    private final BatchMerger merger = new BatchMerger(this::append, () -> mayMerge, () -> now, timers::add);
+    private final BatchMerger merger = new BatchMerger(this::append, () -> now, timers::add);
 
     private record Entry(RaftClientRequest request, Batch content, CompletableFuture<RaftClientReply> reply) {
         void commit() {
@@ -58,16 +57,6 @@ final class BatchMergerTest {
         submitAll("b", "c", "a");
 
         assertThat(appended).containsExactly("b+c+a");
-    }
-
-    @Test
-    void shouldNotMergeBeforeAllMembersCanApplyIt() {
-        mayMerge = false;
-        makeBusy("a", "b");
-
-        submitAll("a", "b");
-
-        assertThat(appended).containsExactly("a", "b");
     }
 
     @Test

@@ -12,19 +12,15 @@ import io.stanchion.chaos.history.Phase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Publishes atomic batches, fast batches and increments, each only once. Thread-safe; each call blocks for one request. */
 final class BatchPublisher {
-    private static final Logger log = LoggerFactory.getLogger(BatchPublisher.class);
 
     private final Connection connection;
     private final JetStreamOptions options;
     private final int writer;
     private final Recorder recorder;
     private final AtomicLong counter = new AtomicLong();
-    private volatile boolean hasStreams;
 
     private interface Request {
         PublishAck send(long number) throws IOException, JetStreamApiException, InterruptedException;
@@ -38,28 +34,12 @@ final class BatchPublisher {
     }
 
     void publishNext() {
-        if (!tryCreateStreams()) {
-            return;
-        }
         long number = counter.incrementAndGet();
         switch ((int) (number % 3)) {
             case 0 -> record(Action.ATOMIC_BATCH, Streams.BATCHES, number, this::publishAtomic);
             case 1 -> record(Action.FAST_BATCH, Streams.BATCHES, number, this::publishFast);
             default -> record(Action.INCREMENT, Streams.COUNTER, number, unused -> increment());
         }
-    }
-
-    /** A cluster that is being upgraded refuses these streams at first. */
-    private boolean tryCreateStreams() {
-        try {
-            if (!hasStreams) {
-                Streams.createForBatches(connection.jetStreamManagement(options));
-                hasStreams = true;
-            }
-        } catch (IOException | JetStreamApiException e) {
-            log.debug("no streams for batches yet", e);
-        }
-        return hasStreams;
     }
 
     private void record(Action action, String stream, long number, Request request) {

@@ -66,11 +66,7 @@ final class DurableReader {
     private final Random random;
     private final AtomicBoolean stopped;
 
-    /** Pauses, resets and priority groups. The baseline of an upgrade may lack them. */
-    private final boolean hasLaterApi;
-
     private boolean isAwaitingBacklog = true;
-    private boolean hasKeyOrder;
 
     /** Empty unless this client believes that it is pinned. */
     private String pinId = "";
@@ -78,7 +74,6 @@ final class DurableReader {
     DurableReader(
             ConsumerPlan plan,
             Connection connection,
-            Streams.Api api,
             JetStreamOptions options,
             Recorder recorder,
             long seed,
@@ -89,13 +84,11 @@ final class DurableReader {
         this.recorder = recorder;
         this.random = new Random(seed);
         this.stopped = stopped;
-        hasLaterApi = api == Streams.Api.NATS_2_15;
     }
 
     /** Creates the consumer unless it exists, and receives until the process exits. */
     void start(Executor threads) throws IOException, JetStreamApiException {
         StreamContext stream = connection.getStreamContext(plan.stream(), options);
-        hasKeyOrder = plan.equals(ConsumerPlan.KEYED) && knowsKeyOrder(stream);
         ConsumerContext consumer = plan.equals(ConsumerPlan.SHARED)
                 ? stream.getConsumerContext(plan.name())
                 : stream.createOrUpdateConsumer(configuration());
@@ -114,27 +107,12 @@ final class DurableReader {
         }
     }
 
-    /** The baseline of an upgrade ignores the metadata, so it accepts an invalid value. */
-    private static boolean knowsKeyOrder(StreamContext stream) throws IOException, JetStreamApiException {
-        try {
-            stream.createOrUpdateConsumer(ConsumerConfiguration.builder()
-                    .metadata(Map.of(ORDER_KEY, "invalid"))
-                    .build());
-            return false;
-        } catch (JetStreamApiException e) {
-            if (!e.getErrorDescription().contains(ORDER_KEY)) {
-                throw e;
-            }
-            return true;
-        }
-    }
-
     private boolean hasPin() {
-        return hasLaterApi && plan.equals(ConsumerPlan.PINNED);
+        return plan.equals(ConsumerPlan.PINNED);
     }
 
     private ConsumerConfiguration configuration() {
-        if (hasKeyOrder) {
+        if (plan.equals(ConsumerPlan.KEYED)) {
             return ConsumerConfiguration.builder(plan.toConfiguration())
                     .metadata(Map.of(ORDER_KEY, "2"))
                     .build();
@@ -145,7 +123,7 @@ final class DurableReader {
                     .priorityTimeout(PIN_TIMEOUT)
                     .build();
         }
-        return hasLaterApi && plan.isPrioritized()
+        return plan.isPrioritized()
                 ? ConsumerConfiguration.builder(plan.toConfiguration())
                         .priorityGroups(GROUP)
                         .priorityPolicy(PriorityPolicy.Prioritized)
@@ -156,17 +134,14 @@ final class DurableReader {
     private FetchConsumeOptions nextPull() {
         FetchConsumeOptions.Builder pull =
                 FetchConsumeOptions.builder().maxMessages(PULL_MESSAGES).expiresIn(PULL_EXPIRY.toMillis());
-        return hasLaterApi && plan.isPrioritized()
+        return plan.isPrioritized()
                 ? pull.group(GROUP).priority(random.nextInt(PRIORITIES)).build()
                 : pull.build();
     }
 
     /** No resume follows, so the consumer gets its messages only if each leader ends the pause by itself. */
     private void pauseSometimes() {
-        if (hasLaterApi
-                && !stopped.get()
-                && !plan.equals(ConsumerPlan.SHARED)
-                && random.nextInt(MESSAGES_PER_PAUSE) == 0) {
+        if (!stopped.get() && !plan.equals(ConsumerPlan.SHARED) && random.nextInt(MESSAGES_PER_PAUSE) == 0) {
             control("PAUSE", "{\"pause_until\":\"" + Instant.now().plus(PAUSE) + "\"}");
         }
     }
@@ -259,7 +234,9 @@ final class DurableReader {
     private void onMessage(Message message, long pullNanos) {
         long sequence = message.metaData().streamSequence();
         boolean isRedelivered = message.metaData().deliveredCount() > 1;
-        String note = hasKeyOrder ? Long.toString(message.metaData().consumerSequence()) : pinId;
+        String note = plan.equals(ConsumerPlan.KEYED)
+                ? Long.toString(message.metaData().consumerSequence())
+                : pinId;
         recorder.note(
                 Action.STREAM_DELIVER,
                 event -> Recorder.withStampOf(message.getData(), event.withNote(note))

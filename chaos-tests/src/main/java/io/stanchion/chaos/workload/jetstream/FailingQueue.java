@@ -23,13 +23,9 @@ public final class FailingQueue {
 
     private FailingQueue() {}
 
-    /** Returns false if the nodes run a version without dead letters. */
-    static boolean tryStart(Connection connection, JetStreamOptions options) throws IOException, JetStreamApiException {
+    static void start(Connection connection, JetStreamOptions options) throws IOException, JetStreamApiException {
         JetStreamManagement management = connection.jetStreamManagement(options);
         management.addStream(Streams.stream(LETTERS).build());
-        if (!knowsDeadLetters(management)) {
-            return false;
-        }
         management.addStream(
                 Streams.stream(QUEUE).retentionPolicy(RetentionPolicy.WorkQueue).build());
         management.addOrUpdateConsumer(
@@ -44,25 +40,6 @@ public final class FailingQueue {
                         .metadata(Map.of(DeadLetterSubject.METADATA_KEY, LETTERS + "." + CONSUMER))
                         .build());
         connection.createDispatcher(FailingQueue::fail).subscribe(DELIVER_SUBJECT, CONSUMER);
-        return true;
-    }
-
-    /** Other versions accept any metadata. */
-    private static boolean knowsDeadLetters(JetStreamManagement management) throws IOException, JetStreamApiException {
-        try {
-            management.addOrUpdateConsumer(
-                    LETTERS,
-                    ConsumerConfiguration.builder()
-                            .durable("probe")
-                            .metadata(Map.of(DeadLetterSubject.METADATA_KEY, "*"))
-                            .build());
-            return false;
-        } catch (JetStreamApiException e) {
-            if (!e.getErrorDescription().contains(DeadLetterSubject.METADATA_KEY)) {
-                throw e;
-            }
-            return true;
-        }
     }
 
     private static void fail(Message message) {

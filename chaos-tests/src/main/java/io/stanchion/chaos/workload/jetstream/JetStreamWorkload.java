@@ -76,7 +76,6 @@ public final class JetStreamWorkload {
     private final JetStreamOptions options;
 
     private final Connection connection;
-    private final Streams.Api api;
     private final Map<String, StreamPublisher> publishers = new HashMap<>();
     private final List<StreamPublisher> timed;
     private final KeyValueClient keyValue;
@@ -115,22 +114,20 @@ public final class JetStreamWorkload {
             return new KeyValueClient(connection, loadOptions, plan.number(), recorder);
         });
         List<String> timedStreams = untilSuccess(() -> TimedStreams.create(connection.jetStreamManagement(options)));
-        api = timedStreams.isEmpty() ? Streams.Api.NATS_2_10 : Streams.Api.NATS_2_15;
         JetStream jetStream = connection.jetStream(loadOptions);
         for (String stream : List.of(Streams.LOG, Streams.JOBS)) {
-            publishers.put(stream, new StreamPublisher(jetStream, api, stream, plan.number(), recorder));
+            publishers.put(stream, new StreamPublisher(jetStream, stream, plan.number(), recorder));
         }
         for (String channel : BridgePlan.SUBJECTS) {
             int writer = BridgePlan.jetStreamWriter(plan.number(), channel);
-            publishers.put(channel, new StreamPublisher(jetStream, api, channel, writer, recorder));
+            publishers.put(channel, new StreamPublisher(jetStream, channel, writer, recorder));
         }
-        if (untilSuccess(() -> FailingQueue.tryStart(connection, options))) {
-            publishers.put(
-                    FailingQueue.QUEUE,
-                    new StreamPublisher(jetStream, api, FailingQueue.QUEUE, plan.number(), recorder));
-        }
+        publishers.put(FailingQueue.QUEUE, untilSuccess(() -> {
+            FailingQueue.start(connection, options);
+            return new StreamPublisher(jetStream, FailingQueue.QUEUE, plan.number(), recorder);
+        }));
         timed = timedStreams.stream()
-                .map(stream -> new StreamPublisher(jetStream, api, stream, plan.number(), recorder))
+                .map(stream -> new StreamPublisher(jetStream, stream, plan.number(), recorder))
                 .toList();
         orderedReaders = Stream.concat(OrderedPlan.OF_LOG.stream(), OrderedPlan.OF_BRIDGE.stream())
                 .filter(consumer -> consumer.process() == plan.number())
@@ -179,8 +176,7 @@ public final class JetStreamWorkload {
     }
 
     private void startReader(ConsumerPlan consumer) throws InterruptedException {
-        DurableReader reader =
-                new DurableReader(consumer, connection, api, options, recorder, random.nextLong(), stopped);
+        DurableReader reader = new DurableReader(consumer, connection, options, recorder, random.nextLong(), stopped);
         readers.add(untilSuccess(() -> {
             reader.start(threads);
             return reader;
@@ -223,9 +219,7 @@ public final class JetStreamWorkload {
             }
             if (i % TIMED_EVERY == 0) {
                 timed.forEach(publisher -> threads.execute(publisher::publishWithTimer));
-                if (publishers.containsKey(FailingQueue.QUEUE)) {
-                    threads.execute(publisherOf(FailingQueue.QUEUE)::publishWithoutId);
-                }
+                threads.execute(publisherOf(FailingQueue.QUEUE)::publishWithoutId);
             }
             pacer.awaitNext();
         }
@@ -290,13 +284,11 @@ public final class JetStreamWorkload {
                 }
             }
             JetStreamManagement streams = connection.jetStreamManagement(options);
-            if ((!timed.isEmpty() && !TimedStreams.haveAllFired(streams))
-                    || (publishers.containsKey(FailingQueue.QUEUE) && !FailingQueue.isEmpty(streams))) {
+            if (!TimedStreams.haveAllFired(streams) || !FailingQueue.isEmpty(streams)) {
                 return false;
             }
             long published = streams.getStreamInfo(Streams.LOG).getStreamState().getLastSequence();
-            return !Streams.tryCreateCopy(streams)
-                    || streams.getStreamInfo(Streams.COPY).getStreamState().getLastSequence() >= published;
+            return streams.getStreamInfo(Streams.COPY).getStreamState().getLastSequence() >= published;
         } catch (IOException | JetStreamApiException e) {
             log.debug("no information about a consumer or a stream", e);
             return false;

@@ -74,7 +74,7 @@ final class KeyValueClient {
         }
     }
 
-    /** Reads only the first response. After a status, as from the baseline of an upgrade, the ordinary get decides. */
+    /** Reads only the first response. After a status, as for a missing key, the ordinary get decides. */
     private @Nullable KeyValueEntry getByMultiLast(String key) throws IOException, JetStreamApiException {
         String stream = "KV_" + Streams.BUCKET;
         byte[] body =

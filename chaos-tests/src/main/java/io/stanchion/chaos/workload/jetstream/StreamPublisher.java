@@ -29,7 +29,6 @@ final class StreamPublisher {
     private static final int SMALL_BYTES = 100;
 
     private final JetStream jetStream;
-    private final Streams.Api api;
     private final String channel;
     private final int writer;
     private final Recorder recorder;
@@ -38,9 +37,8 @@ final class StreamPublisher {
     private final List<Long> confirmed = new CopyOnWriteArrayList<>();
 
     /** @param channel see {@link Streams#channelOf} */
-    StreamPublisher(JetStream jetStream, Streams.Api api, String channel, int writer, Recorder recorder) {
+    StreamPublisher(JetStream jetStream, String channel, int writer, Recorder recorder) {
         this.jetStream = jetStream;
-        this.api = api;
         this.channel = channel;
         this.writer = writer;
         this.recorder = recorder;
@@ -99,8 +97,7 @@ final class StreamPublisher {
                 Action.STREAM_PUBLISH,
                 event -> event.on(channel, "writer-" + writer).message(writer, number));
         try {
-            // An older node would store the message that is only traced.
-            if (number % TRACED_EVERY == 0 && api == Streams.Api.NATS_2_15) {
+            if (number % TRACED_EVERY == 0) {
                 trace(headers);
             }
             PublishAck ack = jetStream.publish(subject, headers, payload);

@@ -13,18 +13,12 @@ import io.nats.client.api.StreamConfiguration;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.workload.BridgePlan;
 import io.stanchion.chaos.workload.MessageStamp;
-import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
 /** The streams and the bucket of the workload, for the clients and for the checkers. */
 public final class Streams {
-    /** What the nodes serve when a round starts. The baseline of an upgrade may have the older API. */
-    enum Api {
-        NATS_2_10,
-        NATS_2_15
-    }
 
     /** Keeps all its messages. Each writer has a subject of its own. */
     public static final String LOG = "LOG";
@@ -73,12 +67,6 @@ public final class Streams {
         return new MessageStamp(writer, batch * BATCH_MESSAGES + sequence, BATCHES);
     }
 
-    static void createForBatches(JetStreamManagement management) throws IOException, JetStreamApiException {
-        management.addStream(
-                stream(BATCHES).allowAtomicPublish(true).allowBatched(true).build());
-        management.addStream(stream(COUNTER).allowMessageCounter(true).build());
-    }
-
     /** Succeeds also if another client has created them. */
     static void create(Connection connection, JetStreamOptions options) throws IOException, JetStreamApiException {
         JetStreamManagement management = connection.jetStreamManagement(options);
@@ -89,37 +77,22 @@ public final class Streams {
                 .name(BridgePlan.VIEWED_STREAM)
                 .subjects(BridgePlan.VIEW, BridgePlan.BESIDE_VIEW)
                 .build());
-        tryCreateCopy(management);
+        management.addStream(
+                stream(BATCHES).allowAtomicPublish(true).allowBatched(true).build());
+        management.addStream(stream(COUNTER).allowMessageCounter(true).build());
+        External domain = External.builder()
+                .api("$JS." + ClusterRequirements.JETSTREAM_DOMAIN + ".API")
+                .build();
+        management.addStream(StreamConfiguration.builder()
+                .name(COPY)
+                .sources(Source.builder().name(LOG).external(domain).build())
+                .build());
         connection
                 .keyValueManagement(KeyValueOptions.builder(options).build())
                 .create(KeyValueConfiguration.builder()
                         .name(BUCKET)
                         .maxHistoryPerKey(REVISIONS_MAX)
                         .build());
-    }
-
-    /** Returns false if the node runs a version without external sources. */
-    static boolean tryCreateCopy(JetStreamManagement management) throws IOException, JetStreamApiException {
-        try {
-            External domain = External.builder()
-                    .api("$JS." + ClusterRequirements.JETSTREAM_DOMAIN + ".API")
-                    .build();
-            management.addStream(StreamConfiguration.builder()
-                    .name(COPY)
-                    .sources(Source.builder().name(LOG).external(domain).build())
-                    .build());
-            return true;
-        } catch (JetStreamApiException e) {
-            if (!isUnsupported(e)) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /** Only the text tells this from an unfinished upgrade, which has the same code. */
-    static boolean isUnsupported(JetStreamApiException error) {
-        return error.getErrorDescription().endsWith(JetStreamError.describe(JetStreamError.NOT_SUPPORTED.toProto()));
     }
 
     static StreamConfiguration.Builder stream(String name) {

@@ -21,25 +21,14 @@ public final class TimedStreams {
 
     private TimedStreams() {}
 
-    /**
-     * Returns their names; none if the nodes run a version without these features.
-     *
-     * @throws JetStreamApiException also while a new cluster has not reached its feature level, so that all processes get the same result
-     */
+    /** Returns their names. */
     static List<String> create(JetStreamManagement management) throws IOException, JetStreamApiException {
-        try {
-            management.addStream(stream(SCHEDULED).allowMessageSchedules().build());
-            management.addStream(stream(EXPIRING)
-                    .maxMessagesPerSubject(1)
-                    .subjectDeleteMarkerTtl(Duration.ofDays(3_650))
-                    .build());
-            return List.of(SCHEDULED, EXPIRING);
-        } catch (JetStreamApiException e) {
-            if (!Streams.isUnsupported(e)) {
-                throw e;
-            }
-            return List.of();
-        }
+        management.addStream(stream(SCHEDULED).allowMessageSchedules().build());
+        management.addStream(stream(EXPIRING)
+                .maxMessagesPerSubject(1)
+                .subjectDeleteMarkerTtl(Duration.ofDays(3_650))
+                .build());
+        return List.of(SCHEDULED, EXPIRING);
     }
 
     private static StreamConfiguration.Builder stream(String name) {

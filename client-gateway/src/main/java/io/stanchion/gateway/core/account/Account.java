@@ -44,7 +44,6 @@ public final class Account {
 
     private final String name;
     private final Router router;
-    private final TracingServer tracing;
     private final Tracer tracer;
     private final ResponderTimer responderTimer;
     private final ClientMemoryQuota evictableMemory;
@@ -67,7 +66,6 @@ public final class Account {
         this.name = name;
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
-        this.tracing = tracing;
         this.tracer = new Tracer(name, tracing, router::publishTraceEvent, this::newCharge, System::nanoTime);
         this.responderTimer = new ResponderTimer(name, tracer, newCharge(), System::nanoTime);
     }
@@ -94,9 +92,8 @@ public final class Account {
         if (headers == null) {
             return false;
         }
-        // A node that has checked the destination has also numbered the hop. A node of an older version has done
-        // neither.
-        Permissions publisher = tracing.doPeersTrace() && !headers.hop().isEmpty() ? Permissions.ALL : Permissions.NONE;
+        // A node that has checked the destination has also numbered the hop.
+        Permissions publisher = headers.hop().isEmpty() ? Permissions.NONE : Permissions.ALL;
         tracer.run(
                 message,
                 headers,

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * this class alone decides who may get a message that is only traced. Owned by the routing thread.
  */
 public final class MessageTrace {
-    private final TracingServer server;
     private final TraceHeaders headers;
 
     /** Null if the message is not traced after all. Later servers must then learn that. */
@@ -25,8 +24,7 @@ public final class MessageTrace {
     /** Empty in the account in which the message has arrived. */
     private final String account;
 
-    MessageTrace(TracingServer server, TraceHeaders headers, @Nullable TraceEvent event, String account) {
-        this.server = server;
+    MessageTrace(TraceHeaders headers, @Nullable TraceEvent event, String account) {
         this.headers = headers;
         this.event = event;
         this.account = account;
@@ -44,12 +42,12 @@ public final class MessageTrace {
 
     /** The same trace in an account that allows it. */
     public MessageTrace inAccount(String other, @Nullable Subject destination) {
-        return new MessageTrace(server, new TraceHeaders(destination, isOnly(), headers.hop(), false), event, other);
+        return new MessageTrace(new TraceHeaders(destination, isOnly(), headers.hop(), false), event, other);
     }
 
     /** The same in an account that does not allow tracing. */
     public MessageTrace unreported() {
-        return new MessageTrace(server, headers, null, account);
+        return new MessageTrace(headers, null, account);
     }
 
     /** Returns whether the subscriber has taken the message, or would have. */
@@ -70,7 +68,7 @@ public final class MessageTrace {
     }
 
     public void forwardToNode(String nodeId, Message message, Consumer<Message> send) {
-        forward(TraceEndpoint.ofNode(nodeId), server.doPeersTrace(), message, send);
+        forward(TraceEndpoint.ofNode(nodeId), true, message, send);
     }
 
     /** @param doesTrace whether the other server knows tracing. If not, it would deliver a message that is only traced */

@@ -119,8 +119,8 @@ public final class Tracer {
                 && (isFirst || TraceHeaders.areUnambiguous(message))) {
             event = new TraceEvent(server, account, message, ingress, newCharge.get(), destination, this::send);
         }
-        MessageTrace trace = new MessageTrace(
-                server, new TraceHeaders(read.destination(), read.isOnly(), hop, read.isSampled()), event, "");
+        MessageTrace trace =
+                new MessageTrace(new TraceHeaders(read.destination(), read.isOnly(), hop, read.isSampled()), event, "");
         if (message.headerBytes() > TraceHeaders.BYTES_MAX) {
             trace.onRefused("Not delivered because a traced message can have 64 KB of headers at most");
         } else if (event != null || !read.isOnly()) {

@@ -6,7 +6,6 @@ import io.stanchion.gateway.wire.ServerInfo;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class TracingServer {
     private final AtomicLong sequence = new AtomicLong();
     private volatile Supplier<@Nullable ServerInfo> info = () -> null;
-    private volatile BooleanSupplier doPeersTrace = () -> true;
 
     public void describeWith(Supplier<@Nullable ServerInfo> changed) {
         info = changed;
-    }
-
-    /** Sets the test for whether all other nodes run a version with tracing. It must not block. */
-    public void checkPeersWith(BooleanSupplier changed) {
-        doPeersTrace = changed;
-    }
-
-    public boolean doPeersTrace() {
-        return doPeersTrace.getAsBoolean();
     }
 
     void write(JsonGenerator json) throws IOException {

@@ -6,8 +6,6 @@ import io.stanchion.raftsm.command.RaiseFeatureLevel;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -27,12 +25,8 @@ public final class FeatureLevelUpgrader {
     private final Function<String, PeerVersion> programs;
     private final IntSupplier present;
     private final BooleanSupplier isLeading;
-    private final BooleanSupplier isNewCluster;
     private final Proposals proposals;
     private volatile boolean isProposing;
-
-    /** The members that ran an earlier version when they were last connected. */
-    private final Set<String> outdated = ConcurrentHashMap.newKeySet();
 
     /** Appends a command to the log. */
     @FunctionalInterface
@@ -45,34 +39,27 @@ public final class FeatureLevelUpgrader {
      * @param members node IDs of the group, this node's included. Empty while the log of this node does not name them yet
      * @param programs returns the version of a connected member
      * @param present the level of the cluster
-     * @param isLeading whether this node leads, and every member answers
-     * @param isNewCluster whether a member that is not connected may be left out, unless it was seen with an earlier version
+     * @param isLeading whether this node leads, and every member answers. A member that cannot open its data must be able to return to its version
      */
     public FeatureLevelUpgrader(
             Supplier<? extends Collection<String>> members,
             Function<String, PeerVersion> programs,
             IntSupplier present,
             BooleanSupplier isLeading,
-            BooleanSupplier isNewCluster,
             Proposals proposals) {
         this.members = members;
         this.programs = programs;
         this.present = present;
         this.isLeading = isLeading;
-        this.isNewCluster = isNewCluster;
         this.proposals = proposals;
     }
 
-    /** To be called several times a second, because the links of a new cluster wait for the level. */
+    /** To be called periodically. */
     public void poll() {
-        if (present.getAsInt() >= FeatureLevel.known()) {
+        if (present.getAsInt() >= FeatureLevel.known() || isProposing || !isLeading.getAsBoolean()) {
             return;
         }
-        members.get().forEach(this::observe); // on followers too, because they may lead later
-        if (isProposing || !isLeading.getAsBoolean()) {
-            return;
-        }
-        int common = requiredMembers().stream()
+        int common = members.get().stream()
                 .mapToInt(member -> programs.apply(member).featureLevel())
                 .min()
                 .orElse(0);
@@ -86,36 +73,14 @@ public final class FeatureLevelUpgrader {
         }
     }
 
-    private void observe(String member) {
-        PeerVersion program = programs.apply(member);
-        if (program.featureLevel() >= FeatureLevel.known()) {
-            outdated.remove(member);
-        } else if (!program.equals(PeerVersion.UNKNOWN)) {
-            outdated.add(member);
-        }
-    }
-
-    private List<String> requiredMembers() {
-        boolean isNew = isNewCluster.getAsBoolean();
-        return members.get().stream()
-                .filter(member -> !isNew
-                        || outdated.contains(member)
-                        || !programs.apply(member).equals(PeerVersion.UNKNOWN))
-                .toList();
-    }
-
     /** Why this command must not enter the log yet, in a sentence; empty if it may. */
     public String rejectionReason(CommandProto command) {
-        return rejectionReason(FeatureLevel.neededBy(command));
-    }
-
-    /** Why the features of this level must not be used yet, in a sentence; empty if they may. */
-    public String rejectionReason(int needed) {
+        int needed = FeatureLevel.neededBy(command);
         if (needed <= present.getAsInt()) {
             return "";
         }
         String demand = "all nodes must run version " + FeatureLevel.versionOf(needed) + " or a later one for this";
-        List<String> all = requiredMembers();
+        Collection<String> all = members.get();
         if (all.isEmpty()) {
             return demand + ", and this node has not heard yet which nodes there are; try again in a moment";
         }

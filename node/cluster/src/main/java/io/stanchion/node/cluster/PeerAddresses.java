@@ -72,7 +72,7 @@ public final class PeerAddresses {
     /** Addresses of the other nodes, as far as they are known. */
     public List<GroupMember> addresses() {
         return everywhere().values().stream()
-                .filter(peer -> !peer.nodeId().equals(selfId) && peer.peerPort() > 0)
+                .filter(peer -> !peer.nodeId().equals(selfId))
                 .toList();
     }
 
@@ -84,8 +84,8 @@ public final class PeerAddresses {
 
     private Map<String, GroupMember> everywhere() {
         Map<String, GroupMember> all = new LinkedHashMap<>(inFile);
-        inLog.forEach((id, peer) -> all.merge(id, peer, PeerAddresses::latter));
-        reported.forEach((id, peer) -> all.merge(id, peer, PeerAddresses::latter));
+        all.putAll(inLog);
+        all.putAll(reported);
         discovered.forEach((id, peer) -> all.merge(id, peer, PeerAddresses::relocated));
         return all;
     }
@@ -93,11 +93,6 @@ public final class PeerAddresses {
     /** A discovered address is that of one peer ID. The node may have returned under another ID, at another address. */
     private static GroupMember relocated(GroupMember known, GroupMember discovered) {
         return known.raftId().equals(discovered.raftId()) ? discovered : known;
-    }
-
-    /** Entries of early versions have no peer port; then the address of the lower-priority source is kept. */
-    private static GroupMember latter(GroupMember former, GroupMember latter) {
-        return latter.peerPort() > 0 ? latter : former;
     }
 
     /** Adopts the members that discovery knows, at their present addresses. */
@@ -126,7 +121,6 @@ public final class PeerAddresses {
                 Map<String, GroupMember> more = new LinkedHashMap<>(reported);
                 reply.getMembersList().stream()
                         .map(GroupMember::of)
-                        .filter(member -> member.peerPort() > 0)
                         .filter(member -> !reply.getLeader().isEmpty() || !known.containsKey(member.nodeId()))
                         .forEach(member -> more.put(member.nodeId(), member));
                 reported = more;

@@ -5,6 +5,7 @@ import io.stanchion.node.peer.BackupSource;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.proto.peer.CheckpointOrigin;
+import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.Checkpoint;
 import java.io.IOException;
@@ -56,6 +57,7 @@ final class ReplicaBackupSource implements BackupSource {
     @Override
     public CheckpointOrigin origin() {
         return CheckpointOrigin.newBuilder()
+                .setDataFormat(DataFormat.VERSION)
                 .setNodeId(data.nodeId())
                 .setDirectoryId(data.directoryId())
                 .setVersion(ProgramName.VERSION)

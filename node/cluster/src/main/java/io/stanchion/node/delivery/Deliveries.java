@@ -184,8 +184,6 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             withJetStream(consumers -> consumers.onStreamChanged(changed.change()));
         } else if (effect instanceof JetStreamMemberChanged changed) {
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
-        } else if (effect instanceof Effect.FeatureLevelRaised raised) {
-            dispatchers.onFeatureLevel(raised.level());
         } else if (effect instanceof Effect.MessagesResent resent) {
             counters.onResent(resent.sequences().size() + resent.copies());
             dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());

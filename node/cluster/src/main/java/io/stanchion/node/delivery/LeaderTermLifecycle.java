@@ -123,7 +123,7 @@ public final class LeaderTermLifecycle implements AutoCloseable {
         }
     }
 
-    /** Adds JetStream to the settings, like {@link #reconfigure}. The cluster must have its feature level. */
+    /** Adds JetStream to the settings, like {@link #reconfigure}. */
     public void configureJetStream(JetStreamSettings changed) {
         lock.lock();
         try {

@@ -1,14 +1,15 @@
 package io.stanchion.node.peer;
 
 import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.raftsm.model.version.DataFormat;
 import org.slf4j.LoggerFactory;
 
 /**
- * The version of the frames between nodes. It grows only when a build stops supporting the frames of earlier builds. The later build decides
- * whether two nodes can work together, so a higher version is accepted.
+ * The version of the frames between nodes. It is the {@link DataFormat}, because replicas must apply their log by the same rules. The later
+ * build decides whether two nodes can work together, so a higher version is accepted.
  */
 final class PeerProtocol {
-    static final int VERSION = 1;
+    static final int VERSION = DataFormat.VERSION;
 
     private static final RateLimitedLogger errors =
             new RateLimitedLogger(LoggerFactory.getLogger(PeerProtocol.class)::error);
@@ -21,7 +22,7 @@ final class PeerProtocol {
             return "";
         }
         String reason = "node " + nodeId + " runs an earlier build that cannot be in one cluster with this build;"
-                + " stop all nodes, then start all of them with the new build and their present data directories";
+                + " run that build on all nodes, or found a new cluster with empty data directories";
         errors.write("{}", reason);
         return reason;
     }

@@ -12,7 +12,6 @@ import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.correction.RaftServerCloser;
 import io.stanchion.raftsm.correction.SnapshotRequests;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftPeerIds;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
@@ -117,8 +116,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
         TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort())
-                .guardedBy(new LostCommitGuard(data.marks(), onLoss))
-                .mergingIf(() -> machine.featureLevel() >= FeatureLevel.MERGED_ENTRIES);
+                .guardedBy(new LostCommitGuard(data.marks(), onLoss));
         if (settings.isLasting()) {
             data.log().storeMarks();
         }

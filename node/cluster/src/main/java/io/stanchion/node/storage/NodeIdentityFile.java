@@ -2,6 +2,7 @@ package io.stanchion.node.storage;
 
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.io.OldFileStoreDetector;
+import io.stanchion.raftsm.model.version.DataFormat;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
@@ -15,6 +16,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
@@ -37,9 +40,9 @@ public record NodeIdentityFile(
     /** Placeholder for the directory ID of a node that this node waits for, see {@link DataDirectory#await}. */
     static final String AWAITED = "awaited";
 
-    private static final int FORMAT = 1;
+    private static final Pattern FORMAT = Pattern.compile("^format=(\\d{1,9})$", Pattern.MULTILINE);
 
-    /** The first line covers all others, so a truncated file fails the check too. Earlier versions neither read nor write it. */
+    /** The first line covers all others, so a truncated file fails the check too. */
     private static final String CHECKSUM = "checksum=";
 
     /** @param directoryId a random ID, created with the directory */
@@ -58,7 +61,7 @@ public record NodeIdentityFile(
      * @param incarnation the present one, or the last one
      * @param compared the last one whose data passed the comparison with the other nodes, or was marked as not to be used
      * @param logSince the one in which the Raft log was last started anew; 0 if it never was
-     * @param hasMarks whether the log has {@link RaftLogWatermarks}. An earlier version drops this, and so invalidates the marks that it ignores
+     * @param hasMarks whether the log has {@link RaftLogWatermarks}
      */
     record Incarnations(long incarnation, long compared, long logSince, boolean hasMarks) {
         /** Assigns the current process a greater number. */
@@ -100,8 +103,9 @@ public record NodeIdentityFile(
                     Map.of(),
                     Map.of());
         }
+        checkFormat(root);
         try {
-            return parse(root, Files.readString(file));
+            return parse(Files.readString(file));
         } catch (IllegalArgumentException | CharacterCodingException e) {
             throw new DataDirectoryException(
                     "data directory " + root + ": its file \"" + FILE
@@ -110,36 +114,43 @@ public record NodeIdentityFile(
         }
     }
 
+    /**
+     * Refuses a directory of another {@link DataFormat}, and changes nothing. Accepts a directory without a readable format.
+     *
+     * @throws DataDirectoryException with the remedy
+     */
+    public static void checkFormat(Path root) throws IOException {
+        Path file = root.resolve(FILE);
+        Matcher line = FORMAT.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+        int format = line.find() ? Integer.parseInt(line.group(1)) : DataFormat.VERSION;
+        if (format != DataFormat.VERSION) {
+            throw new DataDirectoryException(DataFormat.refusal("data directory " + root, format)
+                    + "; nothing was changed; run the build that wrote it, or choose another directory with dir");
+        }
+    }
+
     /** @throws IllegalArgumentException if the text was not written by {@link #write} */
-    private static NodeIdentityFile parse(Path root, String text) throws IOException {
+    private static NodeIdentityFile parse(String text) throws IOException {
         Properties stored = new Properties();
         stored.load(new StringReader(text));
-        int format = Integer.parseInt(value(stored, "format"));
-        if (format != FORMAT) {
-            throw new DataDirectoryException("data directory " + root + " has format " + format
-                    + ", this version reads format " + FORMAT
-                    + "; run the version that wrote it, or choose another directory with dir");
-        }
-        if (text.startsWith(CHECKSUM) && !text.equals(withChecksum(text.substring(text.indexOf('\n') + 1)))) {
+        if (!text.equals(withChecksum(text.substring(text.indexOf('\n') + 1)))) {
             throw new IllegalArgumentException("wrong checksum");
         }
-        String nodeId = value(stored, "node_id");
-        String incarnation = value(stored, "incarnation");
         return new NodeIdentityFile(
-                new Owner(value(stored, "cluster_id"), nodeId, value(stored, "directory_id")),
-                new PeerId(stored.getProperty("raft_id", nodeId), stored.getProperty("raft_place", "")),
+                new Owner(value(stored, "cluster_id"), value(stored, "node_id"), value(stored, "directory_id")),
+                new PeerId(value(stored, "raft_id"), value(stored, "raft_place")),
                 new Incarnations(
-                        Long.parseLong(incarnation),
-                        Long.parseLong(stored.getProperty("compared", incarnation)),
-                        Long.parseLong(stored.getProperty("log_since", "0")),
-                        Boolean.parseBoolean(stored.getProperty("log_marks"))),
+                        Long.parseLong(value(stored, "incarnation")),
+                        Long.parseLong(value(stored, "compared")),
+                        Long.parseLong(value(stored, "log_since")),
+                        Boolean.parseBoolean(value(stored, "log_marks"))),
                 DataDirectory.Stage.valueOf(value(stored, "stage")),
                 byNode("known_nodes", stored, directoryId -> directoryId),
                 byNode("heard_of", stored, Long::valueOf));
     }
 
     private static <T> Map<String, T> byNode(String key, Properties stored, Function<String, T> value) {
-        String text = stored.getProperty(key, "");
+        String text = value(stored, key);
         Map<String, T> found = new TreeMap<>();
         for (String known : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             int separator = known.lastIndexOf('/');
@@ -226,7 +237,7 @@ public record NodeIdentityFile(
         return Collections.unmodifiableMap(more);
     }
 
-    private static String withChecksum(String text) {
+    static String withChecksum(String text) {
         CRC32C checksum = new CRC32C();
         checksum.update(text.getBytes(StandardCharsets.UTF_8));
         return CHECKSUM + checksum.getValue() + "\n" + text;
@@ -237,7 +248,7 @@ public record NodeIdentityFile(
         return String.join(
                         "\n",
                         "# whose data this is; do not edit",
-                        "format=" + FORMAT,
+                        "format=" + DataFormat.VERSION,
                         "cluster_id=" + owner.clusterId,
                         "node_id=" + owner.nodeId,
                         "directory_id=" + owner.directoryId,

@@ -141,6 +141,7 @@ public final class RaftLogDirectory {
         if (!Files.exists(root.resolve(NodeIdentityFile.FILE))) {
             throw new DataDirectoryException(root + " is not the data directory of a node");
         }
+        NodeIdentityFile.checkFormat(root);
         Optional<String> corruption = new QuarantineDirectory(root).quarantineReason();
         if (corruption.isPresent()) {
             throw new DataDirectoryException("data directory " + root + " is corrupt (" + corruption.get()

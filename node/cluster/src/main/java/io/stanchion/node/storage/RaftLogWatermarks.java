@@ -51,7 +51,7 @@ public final class RaftLogWatermarks implements AutoCloseable {
     /** Null while the marks are only in memory. */
     private @Nullable RaftLogWatermarksFile file;
 
-    /** @param isStored false for a new log, and for the log of an earlier version */
+    /** @param isStored false for a new log, and for a log that is not synced */
     RaftLogWatermarks(Path root, String bootId, boolean isStored, Runnable onDoubtEnded) {
         RaftLogWatermarksFile.Content found =
                 isStored ? RaftLogWatermarksFile.read(root, bootId) : RaftLogWatermarksFile.Content.empty("");

@@ -2,15 +2,12 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.PeerVersion;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.TickProto;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +22,6 @@ class FeatureLevelUpgraderTest {
     private final Deque<CommandProto> proposed = new ArrayDeque<>();
     private Runnable onAnswer = () -> {};
     private boolean isLeading = true;
-    private boolean isNewCluster;
     private int present;
     private List<String> members = List.of("a", "b", "c");
     private final FeatureLevelUpgrader level = new FeatureLevelUpgrader(
@@ -33,7 +29,6 @@ class FeatureLevelUpgraderTest {
             node -> programs.getOrDefault(node, PeerVersion.UNKNOWN),
             () -> present,
             () -> isLeading,
-            () -> isNewCluster,
             (command, answered) -> {
                 proposed.add(command);
                 onAnswer = answered;
@@ -62,39 +57,6 @@ class FeatureLevelUpgraderTest {
         present = 1;
         level.poll();
         assertThat(proposed).hasSize(1);
-    }
-
-    @Test
-    void shouldLeaveOutAnAbsentMemberOfANewClusterUnlessItWasSeenWithAnEarlierVersion() {
-        isNewCluster = true;
-        isLeading = false;
-        programs.putAll(Map.of("a", PeerVersion.own(MemoryPlan.ofWholeHeap()), "b", NEW));
-        present = 1;
-        level.poll();
-
-        programs.remove("b");
-        isLeading = true;
-        level.poll();
-        assertThat(proposed).as("b could not come back").isEmpty();
-
-        programs.put("b", PeerVersion.own(MemoryPlan.ofWholeHeap()));
-        level.poll();
-        assertThat(proposed).as("c was never seen").hasSize(1);
-    }
-
-    @Test
-    void shouldKeepLinksOffWhileANodeDoesNotSupportThem() {
-        PeerVersion linking = new PeerVersion("0.1.0", FeatureLevel.LINKS, 0);
-        present = FeatureLevel.FIRST;
-        programs.putAll(Map.of("a", linking, "b", linking, "c", NEW));
-
-        level.poll();
-        assertThat(proposed).isEmpty();
-        assertThat(level.rejectionReason(FeatureLevel.LINKS)).endsWith("node c runs 0.1.0");
-
-        programs.put("c", linking);
-        level.poll();
-        assertThat(proposed.remove().getRaiseFeatureLevel().getLevel()).isEqualTo(FeatureLevel.LINKS);
     }
 
     @Test

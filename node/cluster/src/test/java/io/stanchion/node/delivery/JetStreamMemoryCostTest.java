@@ -29,7 +29,6 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
@@ -71,10 +70,7 @@ final class JetStreamMemoryCostTest {
             () -> Integer.MAX_VALUE,
             ClusterInfo::getDefaultInstance,
             JetStreamChannelView.NONE,
-            resources,
-            () -> true,
-            () -> true,
-            () -> true));
+            resources));
     private Store store;
     private MachineState state;
     private long index;
@@ -84,7 +80,6 @@ final class JetStreamMemoryCostTest {
     void beginTerm(@TempDir Path directory) throws IOException {
         store = Store.open(directory, StoreSettings.defaults(), Encryption.off(), leader.faults::add);
         state = store.machine();
-        state.raiseFeatureLevel(FeatureLevel.known(), "");
         leader.term
                 .deliveries()
                 .serveJetStream(new JetStreamDeliveryContext(

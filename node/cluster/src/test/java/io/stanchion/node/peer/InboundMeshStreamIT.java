@@ -74,11 +74,11 @@ class InboundMeshStreamIT {
     @Test
     void shouldRefuseANodeOfAnEarlierBuild() {
         MeshFrame.Builder earlier = hello(MeshNode.CLUSTER, "b").toBuilder();
-        earlier.getHelloBuilder().clearProtocol();
+        earlier.getHelloBuilder().setProtocol(PeerProtocol.VERSION - 1);
         UnknownPeer peer = new UnknownPeer();
         peer.say(earlier.build());
 
-        assertThat(peer.refusal).startsWith("node b runs an earlier build").contains("stop all nodes");
+        assertThat(peer.refusal).startsWith("node b runs an earlier build").contains("run that build on all nodes");
         assertThat(urls).isEmpty();
     }
 

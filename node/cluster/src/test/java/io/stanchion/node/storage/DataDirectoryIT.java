@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stanchion.raftsm.cipher.Encryption;
+import io.stanchion.raftsm.model.version.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -161,24 +162,6 @@ class DataDirectoryIT {
                 assertThat(data.earlierIncarnation()).isEqualTo(10);
                 data.exceed(900);
             }
-        }
-    }
-
-    @Test
-    void shouldReadAFileThatKnowsNothingOfComparisons() throws Exception {
-        writeIdentity("""
-                format=1
-                cluster_id=orders
-                node_id=a
-                directory_id=x
-                incarnation=5
-                stage=MEMBER
-                known_nodes=b/first life
-                """.getBytes(StandardCharsets.UTF_8));
-        try (DataDirectory data = open()) {
-            assertThat(data.earlierIncarnation()).isEqualTo(5);
-            assertThat(data.recordPeerIncarnation("b", 0)).isZero();
-            assertThat(data.knows("b")).isTrue();
         }
     }
 
@@ -377,15 +360,15 @@ class DataDirectoryIT {
             strings = {
                 "",
                 "complete nonsense",
-                "format=1\ncluster_id=orders\nnode_id=a\nincarnation=many\nstage=MEMBER\n",
-                "format=1\ncluster_id=orders\nnode_id=a\nincarnation=5\nstage=KING\n",
-                "format=1\ncluster_id=orders\nnode_id=a\nincarnation=5\nstage=MEMBER\nknown_nodes=\\u00\n",
-                "format=1\ncluster_id=orders\nnode_id=a\ndirectory_id=x\nincarnation=5\nstage=MEMBER\nheard_of=b/many\n",
-                "format=1\ncluster_id=orders\nstage=MEMBER\nincarnation=7\n",
-                "format=1\ncluster_id=orders\nnode_id=a\n"
+                "cluster_id=orders\nnode_id=a\nincarnation=many\nstage=MEMBER\n",
+                "cluster_id=orders\nnode_id=a\nincarnation=5\nstage=KING\n",
+                "cluster_id=orders\nnode_id=a\nincarnation=5\nstage=MEMBER\nknown_nodes=\\u00\n",
+                "cluster_id=orders\nnode_id=a\ndirectory_id=x\nincarnation=5\nstage=MEMBER\nheard_of=b/many\n",
+                "cluster_id=orders\nstage=MEMBER\nincarnation=7\n",
+                "cluster_id=orders\nnode_id=a\n"
             })
     void shouldRefuseACorruptIdentityFile(String content) throws Exception {
-        writeIdentity(content.getBytes(StandardCharsets.UTF_8));
+        writeIdentity(NodeIdentityFile.withChecksum(content).getBytes(StandardCharsets.UTF_8));
         assertRefused(
                 this::open, "file \"identity\" is corrupt", "restore that file or choose an empty directory with dir");
     }
@@ -401,13 +384,17 @@ class DataDirectoryIT {
         }
     }
 
-    @Test
-    void shouldRefuseTheFormatOfAnotherVersion() throws Exception {
-        writeIdentity("format=2\nsomething=new\n".getBytes(StandardCharsets.UTF_8));
-        assertRefused(
-                this::open,
-                "has format 2, this version reads format 1",
-                "run the version that wrote it, or choose another directory with dir");
+    @ParameterizedTest
+    @CsvSource({"-1, an earlier build", "1, a later build"})
+    void shouldRefuseTheFormatOfAnotherVersion(int difference, String writer) throws Exception {
+        int format = DataFormat.VERSION + difference;
+        writeIdentity(("format=" + format + "\nsomething=else\n").getBytes(StandardCharsets.UTF_8));
+        String problem = "was written by " + writer + ": it has format " + format;
+        String remedy = "run the build that wrote it, or choose another directory with dir";
+
+        assertRefused(this::open, problem, remedy);
+        assertRefused(() -> RaftLogDirectory.forceVote(root), problem, remedy);
+        assertRefused(() -> LogSalvage.open(root, Encryption.off()), problem, remedy);
     }
 
     /** The mesh tells of other nodes while this one may have to begin its log anew. */

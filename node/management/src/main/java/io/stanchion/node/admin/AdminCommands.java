@@ -37,7 +37,6 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.RemovalReply;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
@@ -99,8 +98,7 @@ public final class AdminCommands {
         this.opening = opening;
         this.level = level;
         this.replica = replica;
-        this.streams = new StreamCommands(
-                streams, needed -> level.rejectionReason(needed).isEmpty(), this::appendForStream);
+        this.streams = new StreamCommands(streams, this::appendForStream);
         this.streamRequests = new StreamRequests(streams);
         this.inventory = streams;
         this.storedMessages = storedMessages;
@@ -193,12 +191,7 @@ public final class AdminCommands {
 
     private String beginImport(ImportRequest request) throws AdminException {
         String account = request.getAccount();
-        String objection = request.getJetstream() ? level.rejectionReason(FeatureLevel.ORDER_PER_KEY) : "";
-        if (!objection.isEmpty()) {
-            throw new AdminException(Refused.INVALID, objection);
-        } else if (!request.getJetstream()
-                && !account.isEmpty()
-                && !accounts.get().contains(account)) {
+        if (!request.getJetstream() && !account.isEmpty() && !accounts.get().contains(account)) {
             throw new AdminException(
                     Refused.INVALID, "\"" + account + "\" is not among the \"more_accounts\" of the configuration");
         }
@@ -293,10 +286,6 @@ public final class AdminCommands {
 
     private String convertChannel(ConvertChannelRequest request, AdminReply.Builder answer)
             throws AdminException, InterruptedException {
-        String objection = level.rejectionReason(FeatureLevel.NATS_2_15);
-        if (!objection.isEmpty()) {
-            throw new AdminException(Refused.UNAVAILABLE, objection);
-        }
         ChannelStatus channel = replica.channel(request.getChannel());
         if (channel == null) {
             throw NameSuggestions.unknownChannel(replica, request.getChannel());

@@ -100,7 +100,7 @@ final class DeadLetterResender implements MessageReader.ReferenceSink {
                         ? ""
                         : "; skipped " + missing.getCount() + " of the letters " + missing.getMin() + " to "
                                 + missing.getMax()
-                                + ", which do not fit the position or the filter of the consumer, or need a higher feature level;"
+                                + ", which do not fit the position or the filter of the consumer;"
                                 + " \"stanchion peek\" shows their data");
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
@@ -33,7 +32,6 @@ public interface JetStreamView {
     String domain();
 
     /** What the cluster offers to clients. Does not block. */
-    ApiLevel apiLevel();
 
     /** The limits in force. They come from the leader. */
     JetStreamLimits limits();

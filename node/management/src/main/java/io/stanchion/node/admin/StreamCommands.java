@@ -25,10 +25,8 @@ import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 
 /**
  * The admin operations that change or delete streams, their messages and their consumers. They need no login to the account, and also work while
@@ -40,7 +38,6 @@ final class StreamCommands {
 
     private final StreamQueries queries;
     private final Log log;
-    private final IntPredicate hasFeatureLevel;
 
     /** Appends a command, and waits for its reply. */
     @FunctionalInterface
@@ -49,9 +46,8 @@ final class StreamCommands {
         ReplyProto append(CommandProto.Builder command) throws AdminException, InterruptedException;
     }
 
-    StreamCommands(StreamInventory inventory, IntPredicate hasFeatureLevel, Log log) {
+    StreamCommands(StreamInventory inventory, Log log) {
         this.queries = new StreamQueries(inventory);
-        this.hasFeatureLevel = hasFeatureLevel;
         this.log = log;
     }
 
@@ -127,7 +123,7 @@ final class StreamCommands {
         DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
                 .setAccount(stream.account())
                 .setStream(stream.name())
-                .setExpectedStreamId(expectedId(stream))
+                .setExpectedStreamId(stream.id())
                 .setName(request.getName());
         ReplyProto reply = log.append(CommandProto.newBuilder().setDeleteConsumer(delete));
         String consumer = "consumer " + request.getName() + " of stream " + stream.qualifiedName();
@@ -206,14 +202,9 @@ final class StreamCommands {
         return millis == 0 ? "resumed " + consumer : "paused " + consumer + " for " + HumanFormat.duration(millis);
     }
 
-    /** The stream may be replaced before the command is applied. Older nodes would ignore the ID, so it is 0 until all nodes know the field. */
-    private long expectedId(StoredStream stream) {
-        return hasFeatureLevel.test(FeatureLevel.EXPECTED_STREAM_ID) ? stream.id() : 0;
-    }
-
     private StreamReply append(StoredStream stream, StreamCommand.Builder command)
             throws AdminException, InterruptedException {
-        command.setAccount(stream.account()).setName(stream.name()).setExpectedStreamId(expectedId(stream));
+        command.setAccount(stream.account()).setName(stream.name()).setExpectedStreamId(stream.id());
         StreamReply reply =
                 log.append(CommandProto.newBuilder().setStream(command)).getStream();
         if (reply.hasError()) {

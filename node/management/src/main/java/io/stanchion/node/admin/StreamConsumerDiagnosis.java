@@ -3,7 +3,6 @@ package io.stanchion.node.admin;
 import static io.stanchion.node.admin.HumanFormat.count;
 import static io.stanchion.node.admin.HumanFormat.duration;
 
-import io.stanchion.proto.DeadLetterSubject;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.admin.Progress;
@@ -260,13 +259,6 @@ final class StreamConsumerDiagnosis {
     }
 
     private void explainDeadLetters() {
-        if (consumer.config().getDeadLetterSubject().isEmpty()
-                && consumer.config().getMetadataList().stream()
-                        .anyMatch(entry -> entry.getKey().equals(DeadLetterSubject.METADATA_KEY)
-                                && !entry.getValue().isEmpty())) {
-            say("Its metadata %s has no effect, because an earlier version has stored it. Update the consumer."
-                    .formatted(DeadLetterSubject.METADATA_KEY));
-        }
         String problem = info.getActivity().getDeadLetterProblem();
         if (!problem.isEmpty()) {
             say("Failed messages stay unacknowledged, because their dead letters cannot be stored on %s."

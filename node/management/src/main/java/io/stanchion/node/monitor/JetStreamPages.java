@@ -6,6 +6,7 @@ import io.stanchion.gateway.jetstream.ApiJson;
 import io.stanchion.gateway.jetstream.ConsumerInfoJson;
 import io.stanchion.gateway.jetstream.RaftGroupInfoJson;
 import io.stanchion.gateway.jetstream.StreamInfoJson;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.StoredStream;
@@ -166,7 +167,7 @@ public final class JetStreamPages {
                 unsigned(sum(usages, AccountUsage::getReservedStorage)),
                 accounts.size(),
                 node.peers().isEmpty() ? 0 : sum(usages, usage -> usage.getStreams() + (long) usage.getConsumers()),
-                new Api(view.apiLevel().number(), requests.total(), requests.errors()));
+                new Api(ApiLevel.NUMBER, requests.total(), requests.errors()));
     }
 
     private static <T> long sum(List<T> items, ToLongFunction<T> value) {
@@ -237,12 +238,12 @@ public final class JetStreamPages {
                 unsigned(limits.getMaxStorage()),
                 0,
                 0,
-                new Api(view.apiLevel().number(), requests.total(), requests.errors()));
+                new Api(ApiLevel.NUMBER, requests.total(), requests.errors()));
     }
 
     private JsonNode detail(
             StoredStream stream, List<StreamConsumerSnapshot> consumers, ClusterInfo cluster, Options options) {
-        ObjectNode info = ApiJson.tree(StreamInfoJson.of(stream.info(), cluster, "", view.apiLevel()));
+        ObjectNode info = ApiJson.tree(StreamInfoJson.of(stream.info(), cluster, ""));
         info.remove(options.config ? List.of("ts") : List.of("ts", "config"));
         ObjectNode detail = info.objectNode().put("name", stream.name()).setAll(info);
         boolean namesGroups = options.raft && !node.peers().isEmpty();
@@ -263,7 +264,7 @@ public final class JetStreamPages {
 
     /** A deliver subject is an inbox, which restricted users must not learn. */
     private JsonNode detail(StreamConsumerSnapshot consumer, ClusterInfo cluster, Options options) {
-        ObjectNode info = ApiJson.tree(ConsumerInfoJson.of(consumer.info(), cluster, view.apiLevel()));
+        ObjectNode info = ApiJson.tree(ConsumerInfoJson.of(consumer.info(), cluster));
         ObjectNode config = info.withObjectProperty("config");
         if (!options.config) {
             info.remove("config");

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -96,11 +95,6 @@ public final class StoredStreams implements JetStreamView {
     @Override
     public String domain() {
         return "hub";
-    }
-
-    @Override
-    public ApiLevel apiLevel() {
-        return ApiLevel.LATEST;
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PurgeProgress;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +25,10 @@ class StreamCommandsTest {
     private final StoredStreams streams = new StoredStreams();
     private final List<CommandProto> appended = new ArrayList<>();
     private final Queue<StreamReply.Builder> replies = new ArrayDeque<>();
-    private int level = FeatureLevel.known();
-    private final StreamCommands commands =
-            new StreamCommands(streams.inventory(), needed -> needed <= level, command -> {
-                appended.add(command.build());
-                return ReplyProto.newBuilder().setStream(replies.remove()).build();
-            });
+    private final StreamCommands commands = new StreamCommands(streams.inventory(), command -> {
+        appended.add(command.build());
+        return ReplyProto.newBuilder().setStream(replies.remove()).build();
+    });
 
     @Test
     void shouldDeleteNothingIfTheStreamIsNotClearlyNamed() {
@@ -52,21 +49,18 @@ class StreamCommandsTest {
     }
 
     @Test
-    void shouldLetApplyCheckTheIdOfTheStreamOnceAllNodesCan() throws Exception {
+    void shouldLetApplyCheckTheIdOfTheStream() throws Exception {
         long id = streams.add("A", "S").id();
-        replies.addAll(Collections.nCopies(3, StreamReply.newBuilder()));
+        replies.addAll(Collections.nCopies(2, StreamReply.newBuilder()));
         DeleteStreamRequest delete =
                 DeleteStreamRequest.newBuilder().setStream("S").build();
 
         commands.deleteConsumer(
                 DeleteConsumerRequest.newBuilder().setStream("S").setName("C").build());
         commands.deleteStream(delete);
-        level = FeatureLevel.EXPECTED_STREAM_ID - 1;
-        commands.deleteStream(delete);
 
         assertThat(appended.get(0).getDeleteConsumer().getExpectedStreamId()).isEqualTo(id);
         assertThat(appended.get(1).getStream().getExpectedStreamId()).isEqualTo(id);
-        assertThat(appended.get(2).getStream().getExpectedStreamId()).isZero();
     }
 
     @Test

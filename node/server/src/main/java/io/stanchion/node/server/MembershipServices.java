@@ -26,7 +26,6 @@ import io.stanchion.node.digest.ReplicaComparison;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.peer.AdminCalls;
-import io.stanchion.node.peer.WallClock;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DiskSpaceMonitor;
@@ -47,7 +46,6 @@ import org.slf4j.LoggerFactory;
  * its data integrity and its ability to lead, and follow membership changes.
  */
 final class MembershipServices {
-    private static final long LEVEL_POLL_MILLIS = 100;
 
     private static final Logger log = LoggerFactory.getLogger(MembershipServices.class);
 
@@ -69,7 +67,6 @@ final class MembershipServices {
     private final SlowLeaderMonitor latencyMonitor;
     private final MembershipTask attendance;
     private final ReplicaDataObserver reports;
-    private final long startNanos = WallClock.nanos();
 
     /** Builds all components without starting them. */
     MembershipServices(
@@ -114,8 +111,7 @@ final class MembershipServices {
                 this::members,
                 links::peerVersion,
                 replica.machine()::featureLevel,
-                this::mayRaiseLevel,
-                this::isNewWithJetStream,
+                replica.group()::allMembersRespond,
                 (command, onAnswer) ->
                         replica.log().append(ReplicatedLog.NO_CHANNEL, command, reply -> onAnswer.run()));
         this.latencyMonitor = closeStack.add(
@@ -232,7 +228,7 @@ final class MembershipServices {
                 unlessClosing(healthCheck::checkReplicaRunning)); // the replica is not expected to run then
         everySecond("watching the space of the group", space::poll);
         everySecond("watching the members", newQuorumMonitor());
-        FailureLoggingTask.schedule(timers, "watching the versions of the members", level::poll, 0, LEVEL_POLL_MILLIS);
+        everySecond("watching the versions of the members", level::poll);
         everySecond("broadcasting the time", links::broadcastTime);
         everySecond("comparing replicas", comparison::tick);
         FailureLoggingTask.daily(
@@ -259,16 +255,6 @@ final class MembershipServices {
         everySecond(
                 "watching the heaps of the members",
                 new ClusterMemoryBudget(this::members, links::peerVersion, budgetOfHeap, onChange)::poll);
-    }
-
-    /** A member that cannot open its data must be able to go back to its version. */
-    private boolean mayRaiseLevel() {
-        return replica.group().allMembersRespond() || (replica.raft().isLeaderReady() && isNewWithJetStream());
-    }
-
-    /** A cluster that was founded while this node ran serves JetStream with any majority. Members that it has never seen have no data to lose. */
-    private boolean isNewWithJetStream() {
-        return config.jetStream().isOn() && replica.machine().view().foundedNanos() >= startNanos;
     }
 
     private List<String> members() {

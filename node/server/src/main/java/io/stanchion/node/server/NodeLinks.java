@@ -37,7 +37,6 @@ final class NodeLinks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeLinks.class);
 
     private final ClusterIdentity identity;
-    private final Supplier<String> missingFeature;
     private final NodeMetadata facts;
     private final LinkContext context;
     private final ServerLinks links;
@@ -53,17 +52,9 @@ final class NodeLinks implements AutoCloseable {
 
     /**
      * @param foundedNanos see {@link ClusterIdentity}
-     * @param missingFeature why the cluster cannot have links yet; empty once all nodes support them
      * @throws IOException if a port is in use, or a certificate is unusable
      */
-    NodeLinks(
-            NodeConfig node,
-            NatsServer server,
-            NodeMetadata facts,
-            LongSupplier foundedNanos,
-            Supplier<String> missingFeature)
-            throws IOException {
-        this.missingFeature = missingFeature;
+    NodeLinks(NodeConfig node, NatsServer server, NodeMetadata facts, LongSupplier foundedNanos) throws IOException {
         this.config = node.links();
         this.identity =
                 new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), foundedNanos);
@@ -90,9 +81,9 @@ final class NodeLinks implements AutoCloseable {
         return config.isOn() ? missingPrecondition() : "";
     }
 
-    /** An older node would stop at the first assignment of links, and would ignore the fence and the origin of a message. */
+    /** A link needs the identity of the cluster, which comes from the first log entry. */
     private String missingPrecondition() {
-        return identity.tryLoad() ? missingFeature.get() : "the log has no entry yet";
+        return identity.tryLoad() ? "" : "the log has no entry yet";
     }
 
     /** Starts accepting and dialling, unless the node is stopping. Clients are served even if another process has taken a port. */

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Opens the client port, and the links to other servers, once this node can serve clients: it leads or follows a leader, has applied the
  * committed entries, and is connected to the leader. Only then do the other nodes advertise it to their clients.
  *
- * <p>Links and JetStream also need all nodes to support them. The port does not wait long for that, or a rolling upgrade could not proceed.
+ * <p>JetStream also needs the settings of the leader. The port does not wait long for them, because JetStream may be off there.
  *
  * <p>While the cluster waits for an import, the port stays closed. A partition opens its links first, and the port after its overlap check.
  *
@@ -45,8 +45,8 @@ final class ReadinessGate {
 
     private static final long NEXT_WORD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Enough for the nodes of a new cluster to agree on their feature level. */
-    private static final long FEATURES_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Enough for a new leader to replicate its settings. */
+    private static final long JETSTREAM_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HealthCheck healthCheck;
     private final ClusterPeers links;
@@ -63,7 +63,7 @@ final class ReadinessGate {
     private boolean isOver;
     private boolean areLinksOpen;
     private boolean hasWaitedLong;
-    private @Nullable Long featuresDeadlineNanos;
+    private @Nullable Long jetStreamDeadlineNanos;
     private long nextWordNanos = System.nanoTime() + FIRST_WORD_NANOS;
 
     /** @param onOpen called when the port has opened */
@@ -117,9 +117,9 @@ final class ReadinessGate {
         String reason = unreadyReason();
         if (!reason.isEmpty()) {
             remind(reason);
-        } else if (waitsForLinks()) {
+        } else if (!serverLinks.unreadyReason().isEmpty()) {
             remind("the links cannot open: " + serverLinks.unreadyReason());
-        } else if (!clients.jetStreamUnreadyReason().isEmpty() && mayWaitForFeatures()) {
+        } else if (!clients.jetStreamUnreadyReason().isEmpty() && mayWaitForJetStream()) {
             remind(clients.jetStreamUnreadyReason());
         } else if (importWait.isWaiting()) {
             importWait.replicate();
@@ -136,17 +136,11 @@ final class ReadinessGate {
         }
     }
 
-    /** A partition cannot serve anybody without its links. */
-    private boolean waitsForLinks() {
-        return !serverLinks.unreadyReason().isEmpty()
-                && (mayWaitForFeatures() || clients.access() instanceof LinkedPartitionFrontend);
-    }
-
-    private boolean mayWaitForFeatures() {
-        if (featuresDeadlineNanos == null) {
-            featuresDeadlineNanos = System.nanoTime() + FEATURES_WAIT_NANOS;
+    private boolean mayWaitForJetStream() {
+        if (jetStreamDeadlineNanos == null) {
+            jetStreamDeadlineNanos = System.nanoTime() + JETSTREAM_WAIT_NANOS;
         }
-        return System.nanoTime() - featuresDeadlineNanos < 0;
+        return System.nanoTime() - jetStreamDeadlineNanos < 0;
     }
 
     private void remind(String reason) {
@@ -183,32 +177,17 @@ final class ReadinessGate {
             Thread.currentThread().interrupt(); // the node is stopping
             return;
         }
-        String linksUnready = serverLinks.unreadyReason();
-        if (!linksUnready.isEmpty()) {
-            log.warn("the links to other servers stay closed: {}", linksUnready);
-        }
         String jetStreamUnready = clients.jetStreamUnreadyReason();
         if (!jetStreamUnready.isEmpty()) {
             log.warn("{}", jetStreamUnready);
         }
-        openLinksWhenReady();
+        openLinks();
         importWait.logEnd();
         links.announce(clients.gateway().addresses());
         log.info("Server is ready");
         clients.onAnnounced();
         onOpen.run();
         recovered.complete(null);
-    }
-
-    private void openLinksWhenReady() {
-        if (serverLinks.unreadyReason().isEmpty()) {
-            openLinks();
-        } else {
-            var unused = timers.schedule(
-                    new FailureLoggingTask("opening the links", this::openLinksWhenReady),
-                    SLOW_POLL_MILLIS,
-                    TimeUnit.MILLISECONDS);
-        }
     }
 
     private void openLinks() {

@@ -23,7 +23,6 @@ import io.stanchion.node.sql.TemporaryCache;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.node.system.SystemServices;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.tier.TierMetrics;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
@@ -114,7 +113,6 @@ public final class StanchionNode implements AutoCloseable {
         this.links = new ClusterPeers(config, accounts, storage.data().incarnation());
 
         this.replica = LocalReplica.build(config, storage, links, reports, closeStack);
-        accounts.tracing().checkPeersWith(() -> replica.machine().featureLevel() >= FeatureLevel.NATS_2_15);
         this.member = new MembershipServices(config, storage, links, replica, reports, events, timers, closeStack);
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());
@@ -127,8 +125,7 @@ public final class StanchionNode implements AutoCloseable {
                         config,
                         clients.gateway(),
                         links.facts(),
-                        () -> replica.machine().view().foundedNanos(),
-                        () -> member.level().rejectionReason(FeatureLevel.LINKS)));
+                        () -> replica.machine().view().foundedNanos()));
         this.linkAssigner = newLinkAssigner();
         this.healthCheck = new HealthCheck(
                 config.cluster().isStandalone(),

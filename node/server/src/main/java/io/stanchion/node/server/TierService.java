@@ -8,7 +8,6 @@ import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.model.Tiers;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.store.TierReader;
 import io.stanchion.raftsm.tier.LocationProbe;
 import io.stanchion.raftsm.tier.ObjectCollector;
@@ -113,11 +112,9 @@ final class TierService implements AutoCloseable {
         return reply;
     }
 
-    /** 0 while there is no leader, or the cluster lacks the feature level. */
+    /** 0 while there is no leader. */
     private long term() {
-        boolean isActive = !threads.isShutdown()
-                && !replica.raft().leader().isEmpty()
-                && replica.machine().featureLevel() >= FeatureLevel.TIERED_STORAGE;
+        boolean isActive = !threads.isShutdown() && !replica.raft().leader().isEmpty();
         return isActive ? replica.raft().term() : 0;
     }
 

@@ -7,6 +7,7 @@ import io.stanchion.node.sql.DirectoryLoader.Step;
 import io.stanchion.node.sql.MirrorTables.State;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.MemoryStore;
+import io.stanchion.node.storage.NodeIdentityFile;
 import io.stanchion.raftsm.command.Command;
 import io.stanchion.raftsm.command.SetChannelLimits;
 import io.stanchion.raftsm.command.SetPatternLimits;
@@ -71,6 +72,7 @@ final class SqlCache implements AutoCloseable {
             return true;
         }
         Path root = config.streaming().directory();
+        NodeIdentityFile.checkFormat(root); // the cache may have the last copy of a commit
         try {
             directory = CacheDirectory.open(root);
             return true;
@@ -132,8 +134,7 @@ final class SqlCache implements AutoCloseable {
         if (state.isEmpty() || !directory().isCacheOf(state.get().origin())) {
             return false;
         }
-        // Earlier builds recorded no position. Nothing is at risk if their cache stays in use.
-        String loss = directory().position().isEmpty() ? "" : possibleLoss(database);
+        String loss = possibleLoss(database);
         if (loss.isEmpty()) {
             log.info("STREAM: sql: the cache in {} is up to date", directory().root());
         } else {

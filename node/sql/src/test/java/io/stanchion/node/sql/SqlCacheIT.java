@@ -1,6 +1,7 @@
 package io.stanchion.node.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.google.protobuf.ByteString;
@@ -95,6 +96,15 @@ class SqlCacheIT {
             assertThat(directory.isComplete()).isTrue();
         }
         assertThat(cache.tryOpenAsStandby(SUCCESSOR)).isTrue();
+    }
+
+    @Test
+    void shouldRefuseTheCacheOfAnEarlierBuild() throws Exception {
+        loadAndRestart();
+        Path identity = Files.writeString(config.streaming().directory().resolve("identity"), "format=1\n");
+
+        assertThatThrownBy(cache::open).hasMessageContaining("was written by an earlier build");
+        assertThat(identity).hasContent("format=1");
     }
 
     @Test

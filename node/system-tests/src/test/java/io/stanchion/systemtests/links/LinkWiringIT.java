@@ -115,7 +115,7 @@ class LinkWiringIT {
                 TestCluster cluster = TestCluster.start(1)) {
             TestNode node = cluster.nodes().get(0);
 
-            // A new cluster raises its feature level a moment after its start.
+            // A new cluster gets its identity from its first entry, a moment after its start.
             await().ignoreException(IOException.class)
                     .untilAsserted(() -> node.reload(text -> remote + text.replace(remote, "")));
             await().until(() -> leafNodesOf(hub) == 1);

@@ -10,7 +10,6 @@ import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -118,9 +117,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
 
     /** Empty without dead letters. They need explicit acks: a cumulative ack would settle a message that waits for its letter. */
     private String subject() {
-        if (member.isShared()
-                || Math.max(state.featureLevel(), member.raisedFeatureLevel()) < FeatureLevel.DEAD_LETTERS
-                || state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
+        if (member.isShared() || state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT) {
             return "";
         }
         String name = state.record().getName();

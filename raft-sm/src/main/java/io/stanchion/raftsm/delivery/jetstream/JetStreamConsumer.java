@@ -19,7 +19,6 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -730,9 +729,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (order != null) {
             order.onReport(report.getJetStreamBuilder());
         }
-        if (state.featureLevel() >= FeatureLevel.NATS_2_15) {
-            redeliveries.addMergedTo(report.getJetStreamBuilder());
-        }
+        redeliveries.addMergedTo(report.getJetStreamBuilder());
     }
 
     @Override

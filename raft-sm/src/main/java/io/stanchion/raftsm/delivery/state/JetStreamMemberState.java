@@ -12,7 +12,6 @@ import java.util.List;
  * @param streamVersion the {@link StreamChange#version} of the stream at this moment
  * @param deliverableUntil no earlier leader has delivered a later message
  * @param lastStoredNanos when the stream has stored its last message
- * @param featureLevel of the cluster at this moment
  * @param record without the pending messages
  */
 public record JetStreamMemberState(
@@ -23,7 +22,6 @@ public record JetStreamMemberState(
         long streamVersion,
         long deliverableUntil,
         long lastStoredNanos,
-        int featureLevel,
         JetStreamMemberRecord record,
         List<Range> pending) {
     /** Consumer sequences that are always reserved without acks. They cost nothing, because no message is flagged for them. */
@@ -31,16 +29,7 @@ public record JetStreamMemberState(
 
     public JetStreamMemberState withoutPending() {
         return new JetStreamMemberState(
-                id,
-                account,
-                stream,
-                channel,
-                streamVersion,
-                deliverableUntil,
-                lastStoredNanos,
-                featureLevel,
-                record,
-                List.of());
+                id, account, stream, channel, streamVersion, deliverableUntil, lastStoredNanos, record, List.of());
     }
 
     public ConsumerConfig config() {

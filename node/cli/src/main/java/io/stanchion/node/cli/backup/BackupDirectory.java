@@ -70,7 +70,7 @@ public final class BackupDirectory implements AutoCloseable {
      * All backups. Those of one log are in its order, whatever the clocks of the nodes said. A cluster that was restored or founded again has
      * another log, whose backups follow.
      *
-     * @throws IOException also if the manifest of a backup is corrupt
+     * @throws IOException also if the manifest of a backup is corrupt, or has another format
      */
     public List<Manifest> backups() throws IOException {
         List<Manifest> found = new ArrayList<>();
@@ -79,6 +79,12 @@ public final class BackupDirectory implements AutoCloseable {
             String text = store.readText(file);
             try {
                 found.add(Manifest.parse(text));
+            } catch (Manifest.OtherFormatException e) {
+                throw new IOException(
+                        store.locate(file) + ": " + e.getMessage()
+                                + "; nothing was changed; restore it with the build that wrote it, and choose another"
+                                + " directory for new backups",
+                        e);
             } catch (IOException e) {
                 throw new IOException(
                         "the backup " + store.locate(file) + " is corrupt: " + e.getMessage()

@@ -8,6 +8,7 @@ import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;
 import io.stanchion.proto.peer.CheckpointOrigin;
+import io.stanchion.raftsm.model.version.DataFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -100,7 +101,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     @Override
     public void read(CheckpointChunk chunk) throws IOException {
         switch (chunk.getChunkCase()) {
-            case ORIGIN -> origin = chunk.getOrigin();
+            case ORIGIN -> origin = checkFormat(chunk.getOrigin());
             case FILE -> begin(chunk.getFile());
             case DATA -> write(chunk.getData().asReadOnlyByteBuffer());
             case END -> {
@@ -110,6 +111,15 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
             }
             default -> throw new IOException("a part of a backup that this version does not know");
         }
+    }
+
+    /** The manifest names the format of this build. */
+    private static CheckpointOrigin checkFormat(CheckpointOrigin origin) throws IOException {
+        if (origin.getDataFormat() != DataFormat.VERSION) {
+            throw new IOException("node " + origin.getNodeId()
+                    + " runs a build with another data format; take the backup with that build");
+        }
+        return origin;
     }
 
     private void begin(CheckpointFile file) throws IOException {

@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.backup;
 
 import io.stanchion.platform.Platform;
+import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
@@ -20,13 +21,13 @@ import java.util.Map;
  * @param position the last log entry whose effects the backup contains
  */
 public record Manifest(Source source, Instant time, LogPosition position, Totals totals, List<BackupFileEntry> files) {
-    private static final String TITLE = "stanchion backup, format 1";
+    private static final String TITLE = "stanchion backup, format ";
     private static final String CHECKSUM = "sha256 ";
 
     /**
      * Where a backup comes from.
      *
-     * @param foundedNanos when the cluster was founded or last restored; 0 if the node has not said so
+     * @param foundedNanos when the cluster was founded or last restored; 0 if its log was empty
      * @param directoryId the ID of the data directory of the node
      * @param version the version of the program
      */
@@ -51,6 +52,15 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         }
     }
 
+    /** The manifest is intact, but its backup has another {@link DataFormat}. */
+    static final class OtherFormatException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        OtherFormatException(int format) {
+            super(DataFormat.refusal("this backup", format));
+        }
+    }
+
     /** Size of all files, shared or not. */
     public long bytes() {
         return files.stream().mapToLong(BackupFileEntry::size).sum();
@@ -58,7 +68,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
 
     String text() {
         List<String> lines = new ArrayList<>();
-        lines.add(TITLE);
+        lines.add(TITLE + DataFormat.VERSION);
         lines.add("cluster_id " + source.clusterId);
         lines.add("founded " + source.foundedNanos);
         lines.add("node_id " + source.nodeId);
@@ -84,8 +94,12 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
             throw new IOException("its checksum does not match");
         }
         List<String> lines = text.substring(0, end).lines().toList();
-        if (!lines.get(0).equals(TITLE)) {
-            throw new IOException("it has a format that this version does not know: " + lines.get(0));
+        if (lines.isEmpty() || !lines.get(0).matches(TITLE + "\\d{1,9}")) {
+            throw new IOException("its first line names no format");
+        }
+        int format = Integer.parseInt(lines.get(0).substring(TITLE.length()));
+        if (format != DataFormat.VERSION) {
+            throw new OtherFormatException(format);
         }
         Map<String, String> values = new HashMap<>();
         List<BackupFileEntry> files = new ArrayList<>();
@@ -108,7 +122,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         return new Manifest(
                 new Source(
                         value(values, "cluster_id"),
-                        Long.parseLong(values.getOrDefault("founded", "0")),
+                        Long.parseLong(value(values, "founded")),
                         value(values, "node_id"),
                         value(values, "directory_id"),
                         value(values, "version"),
@@ -118,9 +132,8 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
                 new Totals(
                         Long.parseLong(value(values, "channels")),
                         Long.parseLong(value(values, "messages")),
-                        Long.parseLong(values.getOrDefault(
-                                "streams", "0")), // absent from backups that were made before JetStream
-                        Long.parseLong(values.getOrDefault("stream_messages", "0"))),
+                        Long.parseLong(value(values, "streams")),
+                        Long.parseLong(value(values, "stream_messages"))),
                 List.copyOf(files));
     }
 
@@ -132,7 +145,7 @@ public record Manifest(Source source, Instant time, LogPosition position, Totals
         return value;
     }
 
-    private static String checksum(String content) {
+    static String checksum(String content) {
         return HexFormat.of().formatHex(Platform.sha256().digest(content.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -71,9 +71,7 @@ final class ChannelLimitOptions {
         if (index < 0) {
             return "the configuration";
         }
-        String pattern = index < limits.getSetForCount()
-                ? limits.getSetFor(index)
-                : ""; // an earlier build does not send this field
+        String pattern = limits.getSetFor(index);
         return "an operator" + (pattern.isEmpty() ? "" : ", for " + pattern);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,23 @@ class BackupDirectoryTest {
 
             assertThat(own).doesNotExist();
             assertThat(foreign).exists();
+        }
+    }
+
+    @Test
+    void shouldRefuseTheBackupsOfAnEarlierBuildAndKeepTheirFiles(@TempDir Path root) throws Exception {
+        String title = "stanchion backup, format 1\n";
+        try (BackupDirectory dir = BackupDirectory.openToWrite(root)) {
+            Path manifest = Files.writeString(
+                    Path.of(dir.manifest(Instant.EPOCH)), title + "sha256 " + Manifest.checksum(title) + "\n");
+            Path file = Files.createFile(Path.of(dir.file("0".repeat(64))));
+
+            assertThatThrownBy(() -> dir.latest(Instant.MAX))
+                    .hasMessageContainingAll(manifest.toString(), "an earlier build", "choose another directory")
+                    .hasMessageNotContaining("corrupt");
+            assertThatThrownBy(() -> dir.drop(0, null)).hasMessageContaining("an earlier build");
+            assertThat(manifest).exists();
+            assertThat(file).exists();
         }
     }
 }

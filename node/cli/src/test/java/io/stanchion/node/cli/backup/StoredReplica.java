@@ -17,6 +17,7 @@ import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.raftsm.store.Checkpoint;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
@@ -124,6 +125,7 @@ final class StoredReplica implements BackupSource, AutoCloseable {
     @Override
     public CheckpointOrigin origin() {
         return CheckpointOrigin.newBuilder()
+                .setDataFormat(DataFormat.VERSION)
                 .setNodeId("a")
                 .setDirectoryId(directoryId)
                 .setVersion("1")

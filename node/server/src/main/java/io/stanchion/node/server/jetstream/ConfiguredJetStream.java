@@ -7,7 +7,6 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.node.config.JetStreamConfig;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.JetStreamSettings;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -83,16 +82,13 @@ final class ConfiguredJetStream {
     }
 
     /** What this node proposes when it leads. */
-    JetStreamSettings proposal(int featureLevel) {
+    JetStreamSettings proposal() {
         AccountJwtCache known = jwts;
         if (known == null) {
             return settings;
         }
         List<JetStreamAccountLimits> limits = known.all().stream()
                 .flatMap(jwt -> Stream.ofNullable(jwt.jetStream()))
-                .map(own -> featureLevel >= FeatureLevel.NATS_2_15
-                        ? own
-                        : own.toBuilder().clearTiers().build())
                 .sorted(Comparator.comparing(JetStreamAccountLimits::getAccount))
                 .toList();
         return settings.toBuilder().clearAccounts().addAllAccounts(limits).build();

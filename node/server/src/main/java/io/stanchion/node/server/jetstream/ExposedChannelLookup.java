@@ -6,9 +6,7 @@ import io.stanchion.gateway.stan.ChannelNames;
 import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +15,11 @@ final class ExposedChannelLookup implements JetStreamChannelView {
     private final String account;
     private final StreamCatalog catalog;
     private final Supplier<ChannelExposure> exposure;
-    private final IntSupplier featureLevel;
 
-    ExposedChannelLookup(
-            String account, StreamCatalog catalog, Supplier<ChannelExposure> exposure, IntSupplier featureLevel) {
+    ExposedChannelLookup(String account, StreamCatalog catalog, Supplier<ChannelExposure> exposure) {
         this.account = account;
         this.catalog = catalog;
         this.exposure = exposure;
-        this.featureLevel = featureLevel;
     }
 
     /** A stream can outlast the pattern that has exposed its channel. */
@@ -67,7 +62,7 @@ final class ExposedChannelLookup implements JetStreamChannelView {
     @Override
     public @Nullable Subject patternThatCreates(Subject channel) {
         ChannelExposure present = exposure.get();
-        if (!present.includesAnyOf(account) || featureLevel.getAsInt() < FeatureLevel.NATS_2_15) {
+        if (!present.includesAnyOf(account)) {
             return null;
         }
         String name = channel.toString();

@@ -8,7 +8,6 @@ import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.calls.LeaderCallForwarder;
 import io.stanchion.node.calls.LeaderCallServer;
 import io.stanchion.node.config.JetStreamConfig;
@@ -22,7 +21,6 @@ import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * JetStream on one node. It offers this node's settings to the leader's term, and runs the services of the accounts while the replicated
- * settings have JetStream on. Those settings imply the feature level. Thread-safe.
+ * settings have JetStream on. Thread-safe.
  */
 public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
@@ -59,12 +57,6 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** The source of {@link #inForce}. Owned by the timer thread. */
     private ReplicatedSettings replicated = ReplicatedSettings.NONE;
-
-    /** Owned by the timer thread. */
-    private boolean isLatestAnnounced;
-
-    /** The feature level for which the settings were last offered. Guarded by this object. */
-    private int proposalLevel;
 
     private volatile ChannelExposure exposure = JetStreamLimits.OFF.exposure();
 
@@ -114,15 +106,12 @@ public final class JetStreamNode implements AutoCloseable {
                         account.limits().payloadMaxBytes()),
                 group::describe,
                 exposedIn(account.name()),
-                resources,
-                () -> parts.machine().featureLevel() >= FeatureLevel.NATS_2_15,
-                () -> parts.machine().featureLevel() >= FeatureLevel.MAPPING_FUNCTIONS,
-                () -> parts.machine().featureLevel() >= FeatureLevel.ORDER_PER_KEY));
+                resources));
     }
 
     /** @param account its name in JetStream, also for the home account of NATS Streaming */
     public JetStreamChannelView exposedIn(String account) {
-        return new ExposedChannelLookup(account, catalog, () -> exposure, parts.machine()::featureLevel);
+        return new ExposedChannelLookup(account, catalog, () -> exposure);
     }
 
     /** Sends an advisory to the subscribers in an account. */
@@ -140,7 +129,6 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** The services start later, when the replicated settings allow it. */
     public void start(ScheduledExecutorService timers) {
-        parts.gateway().announce(ApiLevel.DURING_UPGRADE);
         Account system = parts.accounts().system();
         var unusedListener = parts.accounts().listen(account -> {
             if (!account.equals(system)) { // it may import the API of a nats-server
@@ -162,11 +150,6 @@ public final class JetStreamNode implements AutoCloseable {
     private void poll() {
         offerSettings();
         ReplicatedSettings present = parts.machine().view().settings();
-        // After the settings are read, so that a new cluster never serves JetStream with the lower level.
-        if (!isLatestAnnounced && parts.machine().featureLevel() >= FeatureLevel.NATS_2_15) {
-            isLatestAnnounced = true;
-            parts.gateway().announce(ApiLevel.LATEST);
-        }
         if (present.equals(replicated)
                 || present.equals(ReplicatedSettings.NONE)) { // a replica has none while it installs a checkpoint
             return;
@@ -187,10 +170,8 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     private synchronized void offerSettings() {
-        int level = parts.machine().featureLevel();
-        if (level >= FeatureLevel.JETSTREAM && (isProposalOutdated.getAndSet(false) || level > proposalLevel)) {
-            proposalLevel = level;
-            parts.leadership().configureJetStream(configured.proposal(level));
+        if (isProposalOutdated.getAndSet(false)) {
+            parts.leadership().configureJetStream(configured.proposal());
         }
     }
 
@@ -205,12 +186,7 @@ public final class JetStreamNode implements AutoCloseable {
 
     /** Why JetStream is not served, in a few words; empty if it is. */
     public String unreadyReason() {
-        if (catalog.isServing()) {
-            return "";
-        }
-        return parts.machine().featureLevel() < FeatureLevel.JETSTREAM
-                ? "JetStream is not served until all nodes run a version that has it"
-                : "JetStream is not served until it is on in the settings of the leader";
+        return catalog.isServing() ? "" : "JetStream is not served until it is on in the settings of the leader";
     }
 
     /** Called on the apply thread, before the term proposes its settings. */

@@ -3,7 +3,6 @@ package io.stanchion.node.server.jetstream;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.service.StreamAccess;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as MQTT sees it. Thread-safe. */
@@ -22,6 +21,6 @@ record MqttCluster(String name, JetStreamParts parts, StreamCatalog catalog, Raf
     @Override
     public @Nullable StreamAccess streamsOf(String account) {
         JetStreamService service = catalog.services().get(account);
-        return service == null || parts.machine().featureLevel() < FeatureLevel.MQTT ? null : service.newAccess();
+        return service == null ? null : service.newAccess();
     }
 }

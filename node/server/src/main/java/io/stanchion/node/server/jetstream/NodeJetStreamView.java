@@ -5,7 +5,6 @@ import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
-import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.admin.JetStreamView;
 import io.stanchion.node.admin.JetStreamView.ApiRequests;
 import io.stanchion.node.admin.StoredStream;
@@ -19,7 +18,6 @@ import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
-import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.StreamDescriptor;
 import io.stanchion.raftsm.store.StreamReader;
@@ -47,11 +45,6 @@ public record NodeJetStreamView(
     @Override
     public String domain() {
         return node == null ? "" : node.domain();
-    }
-
-    @Override
-    public ApiLevel apiLevel() {
-        return ApiLevel.of(machine.featureLevel() >= FeatureLevel.NATS_2_15);
     }
 
     @Override
