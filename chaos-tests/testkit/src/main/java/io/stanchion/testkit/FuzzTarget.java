@@ -85,7 +85,9 @@ public abstract class FuzzTarget {
     }
 
     private ProcessBuilder jazzer(Path results, Path corpus, Path scratch) {
-        return new ProcessBuilder(
+        // That package is mostly generated, and slow to instrument.
+String excluded = getClass().getPackageName().equals("io.stanchion.proto") ? "" : "io.stanchion.proto.**";
+return new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
@@ -97,9 +99,9 @@ public abstract class FuzzTarget {
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + Driver.class.getName(),
                 "--instrumentation_includes=io.stanchion.**",
-                "--instrumentation_excludes=io.stanchion.proto.**", // mostly generated, and slow to instrument
+                "--instrumentation_excludes=" + excluded,
                 "--custom_hook_includes=io.stanchion.**",
-                "--custom_hook_excludes=io.stanchion.proto.**",
+                "--custom_hook_excludes=" + excluded,
                 // A configuration may include any file.
                 "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.FilePathTraversal",
                 "--reproducer_path=" + scratch,

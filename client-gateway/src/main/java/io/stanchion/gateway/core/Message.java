@@ -2,7 +2,9 @@ package io.stanchion.gateway.core;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,19 @@ public record Message(
     /** A message that a leader delivers to a streaming subscriber. */
     public Message(Subject subject, @Nullable Subject reply, int headerBytes, ByteBuf content, @Nullable Term term) {
         this(subject, reply, headerBytes, content, term, null);
+    }
+
+    /** A copy of the header block, cut at the size that a stream accepts. */
+    public HeaderBlock headers() {
+        return headers(HeaderBlock.STORED_BYTES_MAX);
+    }
+
+    /** A copy of the header block, cut at this size. */
+    public HeaderBlock headers(int bytesMax) {
+        return headerBytes == 0
+                ? HeaderBlock.EMPTY
+                : new HeaderBlock(content.toString(
+                        content.readerIndex(), Math.min(headerBytes, bytesMax), StandardCharsets.ISO_8859_1));
     }
 
     /** Whether the streaming service sends this message to a user. */

@@ -107,7 +107,7 @@ final class ApiCall {
             fail(JetStreamError.UNAVAILABLE.toProto());
         } else {
             body = NatsHeaderCursor.bodyOf(request);
-            streamIdentity = NatsHeaderCursor.find(request, OriginApi.IDENTITY);
+            streamIdentity = request.headers().text(OriginApi.IDENTITY);
             AckBatch.sendAll();
             service.publishers().afterSilentPublishes(request, () -> execute(handler, this));
             Backpressure.onAdded(service.resources().backlogOf(user()), OVERHEAD_BYTES);

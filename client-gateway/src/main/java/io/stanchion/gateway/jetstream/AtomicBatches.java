@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.gateway.wire.ApiLevel;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
@@ -45,20 +46,18 @@ final class AtomicBatches {
      * @param commit null if it is missing
      */
     record Headers(String id, long sequence, @Nullable String commit) {
+        static final String COMMIT = "Nats-Batch-Commit";
+
         /** Returns null if the message is in no atomic batch. */
         static @Nullable Headers read(Message message) {
-            String id = "";
-            long sequence = -1;
-            String commit = null;
-            for (NatsHeaderCursor header = new NatsHeaderCursor(message); header.next(); ) {
-                switch (header.name()) {
-                    case "Batch-Id" -> id = header.text();
-                    case "Batch-Sequence" -> sequence = NatsHeaderCursor.parseNumber(header.text());
-                    case "Batch-Commit" -> commit = header.text();
-                    default -> {}
-                }
-            }
-            return id.isEmpty() ? null : new Headers(id, sequence, commit);
+            HeaderBlock headers = message.headers();
+            String id = headers.text("Nats-Batch-Id");
+            return id.isEmpty()
+                    ? null
+                    : new Headers(
+                            id,
+                            NatsHeaderCursor.parseNumber(headers.text("Nats-Batch-Sequence")),
+                            headers.has(COMMIT) ? headers.text(COMMIT) : null);
         }
 
         boolean isEndMarker() {

@@ -17,6 +17,7 @@ import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -144,7 +145,7 @@ final class DirectGetHandler {
         pacer.submit(get.replyTo, request, get.charge::release, (reply, onAnswered) -> {
             try {
                 if (!endIfFailed(get, reply)
-                        && !trySend(get, selection, reply.getRead().getMessage(), "", get.charge)) {
+                        && !trySend(get, selection, reply.getRead().getMessage(), List.of(), get.charge)) {
                     end(get, OVERLOADED);
                 }
             } finally {
@@ -177,7 +178,7 @@ final class DirectGetHandler {
 
     /** The connection of the client limits the small messages that wait for it. A large one must reserve its memory. */
     private boolean trySend(
-            Get get, MessageSelection selection, StoredMessage message, String moreHeaders, MemoryCharge charge) {
+            Get get, MessageSelection selection, StoredMessage message, List<String> moreHeaders, MemoryCharge charge) {
         ByteString headers =
                 selection.withHeaders() ? StoredHeaders.withPlace(get.stream, message, moreHeaders) : ByteString.EMPTY;
         int bytes = headers.size() + message.getData().size();
@@ -254,7 +255,7 @@ final class DirectGetHandler {
             pending = lastSent == 0 || page.getMessagesCount() == 0 ? page.getSelected() : pending;
             for (StoredMessage message : page.getMessagesList()) {
                 pending--;
-                if (!trySend(get, selection, message, progress() + "\r\n", context.newCharge(get.sender))) {
+                if (!trySend(get, selection, message, progress(), context.newCharge(get.sender))) {
                     end(get, OVERLOADED);
                     return;
                 }
@@ -270,13 +271,13 @@ final class DirectGetHandler {
             } else {
                 end(
                         get,
-                        "204 EOB\r\n" + progress()
+                        "204 EOB\r\n" + String.join("\r\n", progress())
                                 + (isMultiLast ? "\r\nNats-UpTo-Sequence: " + page.getUpToSeq() : ""));
             }
         }
 
-        private String progress() {
-            return "Nats-Num-Pending: " + pending + "\r\nNats-Last-Sequence: " + lastSent;
+        private List<String> progress() {
+            return List.of("Nats-Num-Pending: " + pending, "Nats-Last-Sequence: " + lastSent);
         }
 
         private void awaitRoom(long waitedMillis) {

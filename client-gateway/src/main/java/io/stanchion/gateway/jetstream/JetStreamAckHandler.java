@@ -149,8 +149,8 @@ final class JetStreamAckHandler {
                 .setStream(stream)
                 .setConsumer(tokens[tokens.length - 2])
                 .setFlowControl(tokens[tokens.length - 1])
-                .setFlowControlAcked(
-                        Math.max(0, NatsHeaderCursor.parseNumber(NatsHeaderCursor.find(answer, "Last-Stream"))));
+                .setFlowControlAcked(Math.max(
+                        0, NatsHeaderCursor.parseNumber(answer.headers().text("Nats-Last-Stream"))));
         context.leader()
                 .call(
                         context.newRequest(Caller.loginOf(answer))

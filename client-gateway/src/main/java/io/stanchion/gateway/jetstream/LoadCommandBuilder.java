@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
@@ -128,14 +129,12 @@ public final class LoadCommandBuilder {
         if (position != null) {
             positions.put(position.getIndex(), position);
         }
-        for (NatsHeaderCursor header = new NatsHeaderCursor(message.getHeaders()); header.next(); ) {
-            if (header.name().equals("Msg-Id")) {
-                messages.getRunBuilder()
-                        .addConditionsBuilder()
-                        .setIndex(messages.getSequencesCount())
-                        .setMessageId(header.value());
-                return;
-            }
+        ByteString id = HeaderBlock.of(message.getHeaders()).value("Nats-Msg-Id");
+        if (!id.isEmpty()) {
+            messages.getRunBuilder()
+                    .addConditionsBuilder()
+                    .setIndex(messages.getSequencesCount())
+                    .setMessageId(id);
         }
     }
 

@@ -4,6 +4,7 @@ import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.TimerHeaders;
@@ -29,8 +30,9 @@ public final class MessageSchedule {
     private static final Set<String> ZONES = ZoneId.getAvailableZoneIds();
 
     /** The prefixes of the header lines that a produced message does not inherit. */
-    private static final List<String> NOT_INHERITED =
-            List.of("Nats-Schedule", "Nats-Expected-", "Nats-Msg-Id:", "Nats-TTL:", "Nats-Rollup:");
+    private static final String[] NOT_INHERITED = {
+        "Nats-Schedule", "Nats-Expected-", "Nats-Msg-Id:", "Nats-TTL:", "Nats-Rollup:"
+    };
 
     private final ByteString subject;
     private final ByteString target;
@@ -43,12 +45,12 @@ public final class MessageSchedule {
     private final LongUnaryOperator times;
 
     /** @param subject under which the schedule is stored */
-    MessageSchedule(ByteString subject, TimerHeaders headers) throws ApiException {
+    MessageSchedule(ByteString subject, HeaderBlock headers) throws ApiException {
         this.subject = subject;
         times = parseTimes(headers);
         repeats = !headers.text(TimerHeaders.SCHEDULE).startsWith(AT);
         ttl = headers.text(TTL);
-        refuseIf(headers.ttlSeconds(TTL) == TimerHeaders.INVALID, JetStreamError.SCHEDULE_TTL_INVALID);
+        refuseIf(TimerHeaders.ttlSeconds(headers, TTL) == TimerHeaders.INVALID, JetStreamError.SCHEDULE_TTL_INVALID);
         String rollup = headers.text("Nats-Schedule-Rollup");
         rollsUp = rollup.equals(TimerHeaders.ROLLUP_SUBJECT);
         refuseIf(!rollsUp && !rollup.isEmpty(), JetStreamError.SCHEDULE_ROLLUP_INVALID);
@@ -63,7 +65,7 @@ public final class MessageSchedule {
     /** Returns null if the headers of a stored message are no valid schedule on this node. */
     public static @Nullable MessageSchedule tryParse(ByteString subject, ByteString headers) {
         try {
-            return new MessageSchedule(subject, new TimerHeaders(headers));
+            return new MessageSchedule(subject, HeaderBlock.of(headers));
         } catch (ApiException e) {
             return null;
         }
@@ -78,7 +80,7 @@ public final class MessageSchedule {
                 && !SubjectAuthorizer.isInternal(Subject.of(text));
     }
 
-    private static LongUnaryOperator parseTimes(TimerHeaders headers) throws ApiException {
+    private static LongUnaryOperator parseTimes(HeaderBlock headers) throws ApiException {
         boolean hasZone = headers.has(TIME_ZONE);
         refuseIf(hasZone && !ZONES.contains(headers.text(TIME_ZONE)), JetStreamError.SCHEDULE_TIME_ZONE_INVALID);
         String pattern = headers.text(TimerHeaders.SCHEDULE);
@@ -143,16 +145,16 @@ public final class MessageSchedule {
      * @param nextNanos the result of {@link #nextNanos}
      */
     public ByteString headersOfMessage(ByteString inherited, long nextNanos) {
-        List<ByteString> added = new ArrayList<>();
-        added.add(TimerHeaders.line(TimerHeaders.SCHEDULER, "").concat(subject));
-        added.add(TimerHeaders.line(
+        List<String> added = new ArrayList<>();
+        added.add(HeaderBlock.line(TimerHeaders.SCHEDULER, subject));
+        added.add(HeaderBlock.line(
                 TimerHeaders.SCHEDULE_NEXT, nextNanos == 0 ? TimerHeaders.PURGE : JsonTimes.format(nextNanos)));
         if (hasTtl()) {
-            added.add(TimerHeaders.line(TimerHeaders.TTL, ttl));
+            added.add(HeaderBlock.line(TimerHeaders.TTL, ttl));
         }
         if (rollsUp) {
-            added.add(TimerHeaders.line(TimerHeaders.ROLLUP, TimerHeaders.ROLLUP_SUBJECT));
+            added.add(HeaderBlock.line(TimerHeaders.ROLLUP, TimerHeaders.ROLLUP_SUBJECT));
         }
-        return new TimerHeaders(inherited).replace(NOT_INHERITED, added);
+        return HeaderBlock.of(inherited).without(NOT_INHERITED).with(added).toByteString();
     }
 }

@@ -6,11 +6,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.wire.ApiLevel;
+import io.stanchion.proto.HeaderBlock;
 import java.nio.charset.StandardCharsets;
 
-/** Steps through the headers of a message whose names begin with {@code Nats-}. As in nats-server, names are case-sensitive. Not thread-safe. */
-public final class NatsHeaderCursor {
-    public static final int BYTES_MAX = 65_535;
+/**
+ * Steps through the headers of a published message whose names begin with {@code Nats-}. It reads what {@link HeaderBlock} reads, but needs one
+ * pass for all names; {@code NatsHeaderCursorTest} compares the two. Not thread-safe.
+ */
+final class NatsHeaderCursor {
+
+    static final String REQUIRED_API_LEVEL = "Nats-Required-Api-Level";
 
     private static final String LINE_START = "\r\nNats-";
 
@@ -21,15 +26,8 @@ public final class NatsHeaderCursor {
     private int colon;
     private int end;
 
-    /** Reads at most {@link #BYTES_MAX} bytes. */
-    public NatsHeaderCursor(Message message) {
-        ByteBuf content = message.content();
-        block = content.toString(
-                content.readerIndex(), Math.min(message.headerBytes(), BYTES_MAX), StandardCharsets.ISO_8859_1);
-    }
-
-    public NatsHeaderCursor(ByteString stored) {
-        block = stored.toString(StandardCharsets.ISO_8859_1);
+    NatsHeaderCursor(Message message) {
+        block = message.headers().toString();
     }
 
     /** Whether the request asks for an API level that this server does not have. */
@@ -39,28 +37,9 @@ public final class NatsHeaderCursor {
 
     /** Returns -1 without the header, and {@code Long.MAX_VALUE} if it is malformed. */
     static long requiredApiLevel(Message request) {
-        if (request.headerBytes() == 0) {
-            return -1;
-        }
-        NatsHeaderCursor headers = new NatsHeaderCursor(request);
-        while (headers.next()) {
-            if (headers.isNamed("Required-Api-Level") && headers.hasValue()) {
-                long required = parseNumber(headers.text());
-                return required < 0 ? Long.MAX_VALUE : required;
-            }
-        }
-        return -1;
-    }
-
-    /** The value of the first header with this {@link #name}; empty if there is none. */
-    static String find(Message message, String name) {
-        NatsHeaderCursor headers = new NatsHeaderCursor(message);
-        while (headers.next()) {
-            if (headers.isNamed(name)) {
-                return headers.text();
-            }
-        }
-        return "";
+        String text = request.headers().text(REQUIRED_API_LEVEL);
+        long required = parseNumber(text);
+        return required < 0 && !text.isEmpty() ? Long.MAX_VALUE : required;
     }
 
     /** A copy of what follows the headers. */
@@ -89,7 +68,7 @@ public final class NatsHeaderCursor {
     }
 
     /** Steps to the next header. Returns false if there is none. */
-    public boolean next() {
+    boolean next() {
         while (true) {
             int start = block.indexOf(LINE_START, end);
             if (start < 0) {
@@ -111,13 +90,8 @@ public final class NatsHeaderCursor {
     }
 
     /** The name without {@code Nats-}. */
-    public String name() {
+    String name() {
         return block.substring(nameStart, colon);
-    }
-
-    /** Compares the {@link #name} without allocating it. */
-    boolean isNamed(String name) {
-        return colon - nameStart == name.length() && block.startsWith(name, nameStart);
     }
 
     boolean hasValue() {
@@ -132,12 +106,12 @@ public final class NatsHeaderCursor {
         return start;
     }
 
-    public ByteString value() {
+    ByteString value() {
         return UnsafeByteOperations.unsafeWrap(
                 block.substring(valueStart(), end).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    public String text() {
+    String text() {
         return value().toStringUtf8();
     }
 }

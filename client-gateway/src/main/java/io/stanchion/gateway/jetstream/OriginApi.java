@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamSource;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of a mirror or a source to its remote origin. They have the subjects of nats-server, because imports and permissions name those. Thread-safe. */
 final class OriginApi {
-    static final String IDENTITY = "Stream-Identity";
+    static final String IDENTITY = "Nats-Stream-Identity";
     static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long INACTIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -59,7 +60,7 @@ final class OriginApi {
     }
 
     static ByteString identityHeader(String identity) {
-        return ByteString.copyFromUtf8("NATS/1.0\r\nNats-" + IDENTITY + ": " + identity + "\r\n\r\n");
+        return HeaderBlock.EMPTY.with(HeaderBlock.line(IDENTITY, identity)).toByteString();
     }
 
     static Subject newReplySubject() {
@@ -110,9 +111,9 @@ final class OriginApi {
     }
 
     void answer(OriginSession.FlowRequest request) {
-        String headers = "NATS/1.0\r\nNats-Last-Consumer: " + request.consumerSequence() + "\r\nNats-Last-Stream: "
-                + request.sequence() + "\r\n\r\n";
-        send(request.subject(), List.of(), ByteString.copyFromUtf8(headers), new byte[0]);
+        HeaderBlock headers = HeaderBlock.EMPTY.with(List.of(
+                "Nats-Last-Consumer: " + request.consumerSequence(), "Nats-Last-Stream: " + request.sequence()));
+        send(request.subject(), List.of(), headers.toByteString(), new byte[0]);
     }
 
     String subjectOf(String verb) {

@@ -70,7 +70,7 @@ final class OriginSession implements Subscriber {
             }
             isAnswered = true;
             reply = new Reply(
-                    NatsHeaderCursor.find(response, OriginApi.IDENTITY),
+                    response.headers().text(OriginApi.IDENTITY),
                     copy(response.content(), response.headerBytes(), bytes));
             charge.tryResize(charge.bytes() - response.headerBytes());
         }
@@ -155,10 +155,10 @@ final class OriginSession implements Subscriber {
 
     /** A heartbeat shows whether the last deliveries are missing, and repeats an open flow control request. */
     private void onStatus(Message status, @Nullable Subject replyTo) {
-        long delivered = NatsHeaderCursor.parseNumber(NatsHeaderCursor.find(status, "Last-Consumer"));
+        long delivered = NatsHeaderCursor.parseNumber(status.headers().text("Nats-Last-Consumer"));
         isHeard |= delivered == consumerSequence;
         isEnded = delivered >= 0 && delivered != consumerSequence;
-        String subject = replyTo == null ? NatsHeaderCursor.find(status, "Consumer-Stalled") : replyTo.toString();
+        String subject = replyTo == null ? status.headers().text("Nats-Consumer-Stalled") : replyTo.toString();
         if (subject.startsWith(JetStreamAckHandler.FLOW_CONTROL)
                 && subject.length() <= FLOW_SUBJECT_BYTES_MAX
                 && JetStreamFieldRules.isPattern(subject)) {

@@ -2,15 +2,27 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.TimerConditions;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what the headers of a published message ask of its stream. */
 final class PublishHeaders {
+    /** The headers whose values are read here. If one is repeated, its first value counts. */
+    private static final List<String> WITH_VALUE = List.of(
+            "Msg-Id",
+            "Expected-Last-Subject-Sequence",
+            "Expected-Stream",
+            "Expected-Last-Sequence",
+            "Expected-Last-Subject-Sequence-Subject",
+            "Expected-Last-Msg-Id",
+            "Rollup");
+
     private PublishHeaders() {}
 
     /**
@@ -19,16 +31,21 @@ final class PublishHeaders {
      * @throws ApiException if they ask for what the stream does not allow
      */
     static PublishConditions.@Nullable Builder read(Message message, StreamConfig stream) throws ApiException {
-        ApiException.refuseIf(message.headerBytes() > NatsHeaderCursor.BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
+        ApiException.refuseIf(message.headerBytes() > HeaderBlock.STORED_BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
         NatsHeaderCursor headers = new NatsHeaderCursor(message);
         boolean isAnySet = false;
+        int seenBits = 0;
         while (headers.next()) {
+            String name = headers.name();
             // A restore takes the positions of sources from this header.
             ApiException.refuseIf(
-                    headers.isNamed("Stream-Source") && !RepublishSender.isSenderOf(message),
+                    name.equals("Stream-Source") && !RepublishSender.isSenderOf(message),
                     JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
-            isAnySet |= headers.hasValue() && read(headers, stream, conditions);
+            int index = WITH_VALUE.indexOf(name);
+            int bit = index < 0 ? 0 : 1 << index;
+            isAnySet |= (seenBits & bit) == 0 && headers.hasValue() && read(name, headers, stream, conditions);
+            seenBits |= bit;
         }
         ApiException.refuseIf(
                 !conditions.getExpectedSubject().isEmpty() && !conditions.hasExpectedLastSubjectSequence(),
@@ -37,9 +54,10 @@ final class PublishHeaders {
     }
 
     /** Returns false if the header is no condition. */
-    private static boolean read(NatsHeaderCursor header, StreamConfig stream, PublishConditions.Builder conditions)
+    private static boolean read(
+            String name, NatsHeaderCursor header, StreamConfig stream, PublishConditions.Builder conditions)
             throws ApiException {
-        switch (header.name()) {
+        switch (name) {
             case "Msg-Id" -> conditions.setMessageId(header.value());
             case "Expected-Stream" -> {
                 return conditions

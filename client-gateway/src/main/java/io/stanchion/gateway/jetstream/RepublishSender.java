@@ -9,10 +9,11 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,10 +61,11 @@ public final class RepublishSender {
             return true;
         }
         boolean isHeadersOnly = config.getRepublish().getHeadersOnly();
+        String last = LAST_SEQUENCE + previous;
         ByteString headers = StoredHeaders.withPlace(
                 config.getName(),
                 message,
-                LAST_SEQUENCE + previous + "\r\n" + (isHeadersOnly ? "Nats-Msg-Size: " + dataBytes + "\r\n" : ""));
+                isHeadersOnly ? List.of(last, "Nats-Msg-Size: " + dataBytes) : List.of(last));
         int bytes = headers.size() + (isHeadersOnly ? 0 : dataBytes);
         MemoryCharge charge = context.newCharge(SERVER);
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !charge.tryResize(bytes)) {
@@ -78,8 +80,7 @@ public final class RepublishSender {
             }
         }
         if (body != null) {
-            boolean isFirstTime =
-                    !message.getHeaders().toString(StandardCharsets.ISO_8859_1).contains(LAST_SEQUENCE);
+            boolean isFirstTime = !HeaderBlock.of(message.getHeaders()).hasPrefix(LAST_SEQUENCE);
             ApiResponseSender.withBuffer(headers.concat(body), charge, content -> {
                 AuthorizedRecipient recipient = InboxPrefix.of(subject) == null ? ANYONE : UNTRUSTED;
                 router.publish(new ReplyAddress(subject, recipient).message(headers.size(), content));

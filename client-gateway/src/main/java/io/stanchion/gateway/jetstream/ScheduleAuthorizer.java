@@ -5,6 +5,7 @@ import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.TimerHeaders;
 
@@ -16,7 +17,7 @@ import io.stanchion.proto.TimerHeaders;
  */
 record ScheduleAuthorizer(ChannelAuthorizer channelAccess, Permissions forChannels, Permissions forSubjects) {
     /** Also checks a schedule that is invalid on this node, because the leader may know more time zones. */
-    void checkStored(TimerHeaders headers) throws ApiException {
+    void checkStored(HeaderBlock headers) throws ApiException {
         ByteString target = headers.value(MessageSchedule.TARGET);
         if (headers.has(TimerHeaders.SCHEDULE) && MessageSchedule.isStorable(target)) {
             checkWrite(target);

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LoadLimits;
 import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.jetstream.SourcePosition;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * how far a source is copied. Immutable.
  */
 final class SourceHeaders {
-    private static final Pattern HEADER =
-            Pattern.compile("\r\nNats-Stream-Source: *+([^ \r\n]++) (\\d{1,19})([^\r\n]*)");
+    static final String NAME = "Nats-Stream-Source";
+
+    private static final Pattern FIELDS = Pattern.compile("([^ ]++) (\\d{1,19})(.*)", Pattern.DOTALL);
 
     /** The filters and destinations of each source, as nats-server writes them. All strings here have one character for each byte. */
     private final List<String> transforms = new ArrayList<>();
@@ -49,9 +51,10 @@ final class SourceHeaders {
 
     private record Found(Matcher header, int index, String subject) {}
 
-    private @Nullable Found find(String headers) {
-        Matcher header = HEADER.matcher(headers);
-        if (!header.find()) {
+    private @Nullable Found find(StoredMessage message) {
+        Matcher header =
+                FIELDS.matcher(HeaderBlock.of(message.getHeaders()).value(NAME).toString(StandardCharsets.ISO_8859_1));
+        if (!header.matches()) {
             return null;
         }
         String[] rest = header.group(3).split(" ", 5); // the first is empty
@@ -62,7 +65,7 @@ final class SourceHeaders {
     /** Null unless one of the sources has stored this message. */
     @Nullable
     SourcePosition positionOf(StoredMessage message) {
-        Found found = indexes.isEmpty() ? null : find(message.getHeaders().toString(StandardCharsets.ISO_8859_1));
+        Found found = indexes.isEmpty() ? null : find(message);
         long sequence = found == null ? -1 : NatsHeaderCursor.parseNumber(found.header.group(2));
         return found == null || !LoadLimits.areInRange(sequence)
                 ? null
@@ -78,17 +81,21 @@ final class SourceHeaders {
      * messages again, so the identity is left out.
      */
     StoredMessage forBackup(StoredMessage message) {
-        String headers = indexes.isEmpty() ? "" : message.getHeaders().toString(StandardCharsets.ISO_8859_1);
-        Found found = headers.isEmpty() ? null : find(headers);
+        Found found = indexes.isEmpty() ? null : find(message);
         if (found == null) {
             return message;
         }
-        String changed = headers.substring(0, found.header.start(3))
-                + transforms.get(found.index)
-                + found.subject
-                + headers.substring(found.header.end());
+        String changed = NAME + ": " + found.header.group(1) + " " + found.header.group(2) + transforms.get(found.index)
+                + found.subject;
+        HeaderBlock headers = HeaderBlock.of(message.getHeaders());
+        List<String> lines = new ArrayList<>(headers.lines());
+        int index = 0;
+        while (!lines.get(index).startsWith(NAME + ":")) {
+            index++;
+        }
+        lines.set(index, changed);
         return message.toBuilder()
-                .setHeaders(ByteString.copyFrom(changed, StandardCharsets.ISO_8859_1))
+                .setHeaders(headers.withOnly(lines).toByteString())
                 .build();
     }
 }

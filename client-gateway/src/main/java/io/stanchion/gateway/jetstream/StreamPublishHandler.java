@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceAware;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -193,7 +194,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             @Nullable ReplyAddress ackTo)
             throws ApiException {
         long level = NatsHeaderCursor.requiredApiLevel(message);
-        boolean isCopy = level >= 0 && message.headerBytes() <= NatsHeaderCursor.BYTES_MAX;
+        boolean isCopy = level >= 0 && message.headerBytes() <= HeaderBlock.STORED_BYTES_MAX;
         Message stored = isCopy ? StoredHeaders.withoutRequiredLevel(message) : message;
         try {
             if (fastBatch != null) {

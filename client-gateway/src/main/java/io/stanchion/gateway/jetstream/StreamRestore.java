@@ -15,10 +15,10 @@ import io.stanchion.gateway.jetstream.archive.JsonFields;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.Refusals;
-import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
@@ -272,7 +272,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         }
         if (config.getAllowMsgSchedules()) {
             try {
-                schedules.checkStored(new TimerHeaders(message.getHeaders()));
+                schedules.checkStored(HeaderBlock.of(message.getHeaders()));
             } catch (ApiException e) {
                 return JetStreamError.describe(e.error());
             }

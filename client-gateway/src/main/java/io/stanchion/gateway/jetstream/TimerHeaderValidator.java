@@ -4,21 +4,19 @@ import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.gateway.service.Caller;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishConditions.Rollup;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,33 +44,29 @@ final class TimerHeaderValidator {
     @Nullable
     Message tryComplete(Message message) {
         boolean mayChange = config.getAllowMsgSchedules() || config.getSubjectDeleteMarkerTtlNanos() > 0;
-        if (!mayChange || message.headerBytes() > NatsHeaderCursor.BYTES_MAX) {
+        if (!mayChange || message.headerBytes() > HeaderBlock.STORED_BYTES_MAX) {
             return null;
         }
-        TimerHeaders headers = headersOf(message);
+        HeaderBlock headers = message.headers();
         List<String> replaced = new ArrayList<>();
-        List<ByteString> added = new ArrayList<>();
+        List<String> added = new ArrayList<>();
         if (isSchedule(headers) && headers.value(TimerHeaders.ROLLUP).isEmpty()) {
             replaced.add(TimerHeaders.ROLLUP + ":");
-            added.add(TimerHeaders.line(TimerHeaders.ROLLUP, TimerHeaders.ROLLUP_SUBJECT));
+            added.add(HeaderBlock.line(TimerHeaders.ROLLUP, TimerHeaders.ROLLUP_SUBJECT));
         }
-        long ttl = headers.ttlSecondsIn(config);
-        if (ttl != headers.ttlSeconds(TimerHeaders.TTL)) {
+        long ttl = TimerHeaders.ttlSecondsIn(headers, config);
+        if (ttl != TimerHeaders.ttlSeconds(headers, TimerHeaders.TTL)) {
             replaced.add(TimerHeaders.TTL + ":");
-            added.add(TimerHeaders.line(TimerHeaders.TTL, Long.toString(ttl)));
+            added.add(HeaderBlock.line(TimerHeaders.TTL, Long.toString(ttl)));
         }
         return added.isEmpty()
                 ? null
-                : HeaderBlocks.replace(message, headers.replace(replaced, added).toString(StandardCharsets.ISO_8859_1));
+                : HeaderBlocks.replace(
+                        message,
+                        headers.without(replaced.toArray(String[]::new)).with(added));
     }
 
-    private static TimerHeaders headersOf(Message message) {
-        ByteBuf content = message.content();
-        return new TimerHeaders(UnsafeByteOperations.unsafeWrap(
-                ByteBufUtil.getBytes(content, content.readerIndex(), message.headerBytes())));
-    }
-
-    private static boolean isSchedule(TimerHeaders headers) {
+    private static boolean isSchedule(HeaderBlock headers) {
         return !headers.value(TimerHeaders.SCHEDULE).isEmpty();
     }
 
@@ -82,10 +76,10 @@ final class TimerHeaderValidator {
      * @param stored the subject of the message after the transform of the stream
      */
     void check(Message message, Subject stored, PublishConditions.Builder conditions) throws ApiException {
-        TimerHeaders headers = headersOf(message);
+        HeaderBlock headers = message.headers();
         ByteString subject = UnsafeByteOperations.unsafeWrap(stored.array());
         conditions.clearTimers(); // it was set only to ask for this check
-        long ttl = headers.ttlSeconds(TimerHeaders.TTL);
+        long ttl = TimerHeaders.ttlSeconds(headers, TimerHeaders.TTL);
         if (ttl != 0) {
             requireTtl(conditions);
             refuseIf(ttl == TimerHeaders.INVALID, JetStreamError.MESSAGE_TTL_INVALID);
@@ -115,7 +109,7 @@ final class TimerHeaderValidator {
 
     /** A client may use the headers of a produced message only to delete a schedule. */
     private void checkCancellation(
-            TimerHeaders headers, ByteString subject, Message message, PublishConditions.Builder conditions)
+            HeaderBlock headers, ByteString subject, Message message, PublishConditions.Builder conditions)
             throws ApiException {
         ByteString scheduler = headers.value(TimerHeaders.SCHEDULER);
         String next = headers.text(TimerHeaders.SCHEDULE_NEXT);

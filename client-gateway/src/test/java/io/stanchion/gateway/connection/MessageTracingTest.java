@@ -138,7 +138,7 @@ class MessageTracingTest {
                 "Nats-Trace-Dest: a b\r\n" + ONLY,
                 "Nats-Trace-Dest: trace disabled\r\n" + ONLY,
                 TRACED + "Nats-Trace-Only: no\r\nNats-Trace-Only:\t ON \r\n",
-                "X: y\n" + ONLY
+                "X: y\n\r\n" + ONLY
             })
     void shouldGiveNoClientOrServiceWhatIsOnlyTraced(String headers) {
         client.write("SUB a 1\r\n");
@@ -199,6 +199,36 @@ class MessageTracingTest {
                 .asString()
                 .startsWith("NATS/1.0\r\n")
                 .contains("\r\nNats-Request-Info: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"X: a\nNats-Rollup: all\r\n", "X: a\rNats-Rollup: all\r\n", "X: a\n" + ONLY, "X: a\n" + TRACED})
+    void shouldPassALoneLineBreakThroughAServiceImportUnchanged(String header) {
+        List<String> requests = listen(accounts.named("B").router(), "a", SubscriptionScope.CLUSTER);
+        share(Account.GLOBAL, Import.Kind.SERVICE, "B", false);
+
+        publish(header);
+        publish(TRACED + header);
+
+        assertThat(requests.get(0)).startsWith("NATS/1.0\r\n" + header + "Nats-Request-Info: ");
+        assertThat(requests.get(1)).contains("\r\n" + header);
+        assertThat(events).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Nats-Request-Info", "X: a\nNats-Request-Info", "X: a\rnats-request-info"})
+    void shouldDropAForgedRequestInfoThatAClientLibraryWouldRead(String name) {
+        List<String> requests = listen(accounts.named("B").router(), "a", SubscriptionScope.CLUSTER);
+        share(Account.GLOBAL, Import.Kind.SERVICE, "B", false);
+
+        publish(name + ": {\"acc\":\"forged\"}\r\nY: b\r\n");
+
+        assertThat(requests)
+                .singleElement()
+                .asString()
+                .startsWith("NATS/1.0\r\nY: b\r\nNats-Request-Info: {")
+                .doesNotContain("forged");
     }
 
     @Test
@@ -264,7 +294,7 @@ class MessageTracingTest {
         subscribeOnOtherNode(accounts.named("B").router());
         share(Account.GLOBAL, Import.Kind.SERVICE, "B", false);
         publish(TRACED + ONLY);
-        publish("X: y\n" + TRACED);
+        publish("X: y\r\n" + TRACED);
         assertThat(events)
                 .hasSize(2)
                 .allSatisfy(event ->

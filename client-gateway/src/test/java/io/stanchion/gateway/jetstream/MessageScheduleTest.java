@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.TimerHeaders;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,6 @@ class MessageScheduleTest {
 
         ByteString produced = Objects.requireNonNull(parse("@daily", null)).headersOfMessage(hostile, 0);
 
-        assertThat(new TimerHeaders(produced).text(TimerHeaders.SCHEDULER)).isEqualTo("s.a");
+        assertThat(HeaderBlock.of(produced).text(TimerHeaders.SCHEDULER)).isEqualTo("s.a");
     }
 }

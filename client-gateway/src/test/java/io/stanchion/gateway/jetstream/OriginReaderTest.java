@@ -63,7 +63,7 @@ class OriginReaderTest {
     void listen() {
         account.router().subscribe(Subject.of("far.>"), null, SubscriptionScope.CLUSTER, requests::add);
         account.router().subscribe(Subject.of("$JS.*.*.*.>"), null, SubscriptionScope.CLUSTER, answer -> {
-            long acked = Long.parseLong(NatsHeaderCursor.find(answer, "Last-Stream"));
+            long acked = Long.parseLong(answer.headers().text("Nats-Last-Stream"));
             assertThat(acked).as("an ack follows the commit").isLessThanOrEqualTo(position.getLast());
             return acks.add(acked);
         });

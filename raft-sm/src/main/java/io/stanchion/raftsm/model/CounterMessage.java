@@ -2,12 +2,15 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.jetstream.ApiError;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,16 +27,15 @@ final class CounterMessage {
     private static final Pattern NUMBER = Pattern.compile(INTEGER);
     private static final Pattern BODY = Pattern.compile("\\{\"val\":\"(" + INTEGER + ")\"}");
 
-    private static final String LINE_END = "\r\n";
-    private static final String INCREMENT = "\r\nNats-Incr:";
-    private static final String SOURCES = "\r\nNats-Counter-Sources:";
-    private static final String ORIGIN = "\r\nNats-Stream-Source:";
+    private static final String INCREMENT = "Nats-Incr";
+    private static final String SOURCES = "Nats-Counter-Sources";
+    private static final String ORIGIN = "Nats-Stream-Source";
 
     /** Of the fields in the header {@link #ORIGIN}. */
     private static final int ORIGIN_SUBJECT_INDEX = 4;
 
     private final ByteString subject;
-    private final String headers;
+    private final HeaderBlock headers;
     private final boolean hasData;
 
     /** Empty unless the data is the value of a counter. */
@@ -69,7 +71,7 @@ final class CounterMessage {
     /** Reads the present record. */
     CounterMessage(StreamRecordCursor record) {
         subject = record.subject();
-        headers = text(record.headers());
+        headers = HeaderBlock.of(record.headers());
         hasData = record.dataBytes() > 0;
         Matcher body = BODY.matcher(record.dataBytes() > 2 * DIGITS_MAX ? "" : text(record.inlineData()));
         value = body.matches() ? body.group(1) : "";
@@ -90,7 +92,7 @@ final class CounterMessage {
             return Result.of(JetStreamError.INCREMENT_INVALID);
         } else if (hasData) {
             return Result.of(JetStreamError.INCREMENT_WITH_PAYLOAD);
-        } else if (headers.contains("\r\nNats-Expected-") || headers.contains("\r\nNats-Rollup:")) {
+        } else if (headers.hasPrefix("Nats-Expected-") || headers.has(TimerHeaders.ROLLUP)) {
             return Result.of(JetStreamError.INCREMENT_INVALID);
         }
         return sum(previous, new BigInteger(increment), previous.sources, headers);
@@ -112,7 +114,7 @@ final class CounterMessage {
         return sum(previous, increment, sources.toJson(), withHeader(headers, INCREMENT, increment.toString()));
     }
 
-    private Result sum(State previous, BigInteger increment, String sources, String otherHeaders) {
+    private Result sum(State previous, BigInteger increment, String sources, HeaderBlock otherHeaders) {
         if (previous.value.isEmpty()) {
             return Result.of(JetStreamError.COUNTER_BROKEN);
         }
@@ -123,35 +125,20 @@ final class CounterMessage {
             return Result.of(JetStreamError.COUNTER_SOURCES_TOO_LARGE.with(SOURCES_BYTES_MAX));
         }
         ByteString record = RunRecordCursor.of(StreamRecordCursor.of(
-                subject, bytes(withHeader(otherHeaders, SOURCES, sources)), bytes("{\"val\":\"" + sum + "\"}")));
+                subject,
+                withHeader(otherHeaders, SOURCES, sources).toByteString(),
+                bytes("{\"val\":\"" + sum + "\"}")));
         return new Result(null, new State(sum, sources), UnsafeByteOperations.unsafeWrap(record.toByteArray()));
     }
 
     /** Empty if the header is missing. */
     private String header(String name) {
-        int at = headers.indexOf(name);
-        return at < 0
-                ? ""
-                : headers.substring(at + name.length(), lineEnd(headers, at)).trim();
+        return text(headers.value(name)).trim();
     }
 
     /** Replaces all headers of this name, so that a client cannot forge one. An empty value only removes them. */
-    private static String withHeader(String block, String name, String value) {
-        StringBuilder result = new StringBuilder();
-        for (int start = 0; start < block.length(); ) {
-            int end = lineEnd(block, start);
-            if (end - start > LINE_END.length() && !block.startsWith(name, start)) {
-                result.append(block, start, end);
-            }
-            start = end;
-        }
-        return result + (value.isEmpty() ? "" : name + " " + value) + LINE_END + LINE_END;
-    }
-
-    /** @param start of the block, or of the line end before a line */
-    private static int lineEnd(String block, int start) {
-        int end = block.indexOf(LINE_END, start + 1);
-        return end < 0 ? block.length() : end;
+    private static HeaderBlock withHeader(HeaderBlock block, String name, String value) {
+        return block.without(name + ":").with(value.isEmpty() ? List.of() : List.of(name + ": " + value));
     }
 
     private static boolean isNumber(String text) {

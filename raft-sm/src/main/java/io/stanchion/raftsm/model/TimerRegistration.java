@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.TimerHeaders;
@@ -44,10 +45,11 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
         if (!record.next() || (record.headersBytes() == 0 && !config.getAllowMsgSchedules())) {
             return;
         }
-        TimerHeaders headers = new TimerHeaders(record.headers());
+        HeaderBlock headers = HeaderBlock.of(record.headers());
         long storedNanos = Math.max(1, timeNanos);
-        long expiryNanos = config.getAllowMsgTtl() ? expiryOf(headers.ttlSecondsIn(config), storedNanos) : 0;
-        boolean isMarker = config.getAllowMsgTtl() && headers.isMarker();
+        long expiryNanos =
+                config.getAllowMsgTtl() ? expiryOf(TimerHeaders.ttlSecondsIn(headers, config), storedNanos) : 0;
+        boolean isMarker = config.getAllowMsgTtl() && TimerHeaders.isMarker(headers);
         boolean isSchedule = config.getAllowMsgSchedules()
                 && !headers.value(TimerHeaders.SCHEDULE).isEmpty();
         if (config.getAllowMsgSchedules()) {
@@ -97,7 +99,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
 
     /** A copy that allows roll-ups deletes a schedule together with its origin, although the schedule is an ordinary message here. */
     void onCopied(SubjectRow stored, ByteString headerBlock) {
-        TimerHeaders headers = new TimerHeaders(headerBlock);
+        HeaderBlock headers = HeaderBlock.of(headerBlock);
         if (headers.text(TimerHeaders.SCHEDULE_NEXT).equals(TimerHeaders.PURGE)) {
             ByteString scheduler = headers.value(TimerHeaders.SCHEDULER);
             SubjectRow subject =

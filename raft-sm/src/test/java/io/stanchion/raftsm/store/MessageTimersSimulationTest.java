@@ -2,6 +2,7 @@ package io.stanchion.raftsm.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
@@ -235,7 +236,8 @@ class MessageTimersSimulationTest {
             for (Stored expected : messages.tailMap(last - 5).values()) {
                 var actual = Objects.requireNonNull(replica.reader().message(replica.id(), expected.sequence));
                 assertThat(actual.getSubject().toStringUtf8()).isEqualTo(expected.subject);
-                assertThat(new TimerHeaders(actual.getHeaders()).isMarker()).isEqualTo(expected.isMarker);
+                assertThat(TimerHeaders.isMarker(HeaderBlock.of(actual.getHeaders())))
+                        .isEqualTo(expected.isMarker);
             }
         }
 

@@ -1,9 +1,7 @@
 package io.stanchion.gateway.core.account;
 
-import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +48,10 @@ public record LatencySampling(Subject results, int percent) {
         if (request.headerBytes() == 0 || request.headerBytes() > HEADERS_MAX_BYTES) {
             return null;
         }
-        Map<String, List<String>> headers = headersOf(request);
+        Map<String, List<String>> headers = new TreeMap<>();
+        request.headers()
+                .forEach((name, value) -> headers.computeIfAbsent(canonical(name), key -> new ArrayList<>())
+                        .add(value));
         Predicate<String> isOfTrace = namesOfSampledTrace(headers);
         if (isOfTrace == null) {
             return null;
@@ -75,22 +76,6 @@ public record LatencySampling(Subject results, int percent) {
             return B3_DENIED.matcher(first.apply(B3)).matches() ? null : B3::equals;
         }
         return W3C_SAMPLED.matcher(first.apply(W3C)).matches() ? Set.of(W3C, "Tracestate")::contains : null;
-    }
-
-    private static Map<String, List<String>> headersOf(Message request) {
-        ByteBuf content = request.content();
-        Map<String, List<String>> headers = new TreeMap<>();
-        content.toString(content.readerIndex(), request.headerBytes(), StandardCharsets.UTF_8)
-                .lines()
-                .skip(1)
-                .forEach(line -> {
-                    int colon = line.indexOf(':');
-                    if (colon > 0) {
-                        headers.computeIfAbsent(canonical(line.substring(0, colon)), name -> new ArrayList<>())
-                                .add(line.substring(colon + 1).strip());
-                    }
-                });
-        return headers;
     }
 
     /** As in HTTP: each word begins with its only capital letter. */

@@ -1,10 +1,9 @@
 package io.stanchion.gateway.core.account;
 
-import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.trace.HeaderBlocks;
-import java.nio.charset.StandardCharsets;
+import io.stanchion.proto.HeaderBlock;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +23,7 @@ public final class RequestInfoHeader {
     private static final Subject IMPORT_REPLY = Subject.of(ImportReplyRouter.PREFIX);
     private static final Subject ROUTED_REPLY = Subject.of("_GR_.");
 
-    /** A stream refuses a message with more. */
-    private static final int SEARCHED_BYTES_MAX = 64 << 10;
-
-    private static final String INFO = "Nats-Request-Info: ";
-    private static final String VERSION = "NATS/1.0";
-    private static final String LINE_END = "\r\n";
+    private static final String NAME = "Nats-Request-Info";
 
     private RequestInfoHeader() {}
 
@@ -40,8 +34,7 @@ public final class RequestInfoHeader {
                 ? client
                 : client.substring(0, client.length() - 1) + (client.equals("{}") ? "" : ",") + REPLY_FIELD
                         + NEEDS_ESCAPING.matcher(reply.toString()).replaceAll("_") + "\"}";
-        String value = new String(info.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-        return HeaderBlocks.replace(request, otherLines(request) + INFO + value + LINE_END + LINE_END);
+        return HeaderBlocks.replace(request, otherHeaders(request).with(HeaderBlock.line(NAME, info)));
     }
 
     /**
@@ -55,13 +48,7 @@ public final class RequestInfoHeader {
         } else if (message.headerBytes() == 0 || !(reply.startsWith(IMPORT_REPLY) || reply.startsWith(ROUTED_REPLY))) {
             return null;
         }
-        ByteBuf content = message.content();
-        String headers = content.toString(
-                content.readerIndex(), Math.min(message.headerBytes(), SEARCHED_BYTES_MAX), StandardCharsets.UTF_8);
-        int lineAt = headers.lastIndexOf(LINE_END + INFO);
-        int fieldAt = lineAt < 0 ? -1 : headers.indexOf(REPLY_FIELD, lineAt);
-        int end = fieldAt < 0 ? -1 : headers.indexOf('"', fieldAt + REPLY_FIELD.length());
-        Subject original = end < 0 ? null : Subject.of(headers.substring(fieldAt + REPLY_FIELD.length(), end));
+        Subject original = field(message.headers(), REPLY_FIELD);
         return original != null && isOfFastBatch(original) ? original : null;
     }
 
@@ -81,34 +68,27 @@ public final class RequestInfoHeader {
      * Returns the importer that a header block names, or null without this header. A server appends its header, so the last one counts. A
      * message that has passed no import can have a header of its client, so the result must grant no rights.
      */
-    public static @Nullable Subject importerIn(String headers) {
-        int lineAt = headers.contains(INFO) ? headers.lastIndexOf(LINE_END + INFO) : -1;
-        if (lineAt < 0) {
+    public static @Nullable Subject importerIn(HeaderBlock headers) {
+        if (!headers.has(NAME)) {
             return null;
         }
-        int fieldAt = headers.indexOf(ACCOUNT_FIELD, lineAt);
-        int start = fieldAt + ACCOUNT_FIELD.length();
-        int end = fieldAt < 0 ? -1 : headers.indexOf('"', start);
-        return end < 0 || end - start > ACCOUNT_LENGTH_MAX
-                ? UNKNOWN_ACCOUNT
-                : Subject.of(headers.substring(start, end));
+        Subject account = field(headers, ACCOUNT_FIELD);
+        return account == null || account.length() > ACCOUNT_LENGTH_MAX ? UNKNOWN_ACCOUNT : account;
+    }
+
+    private static @Nullable Subject field(HeaderBlock headers, String head) {
+        String info = headers.lastValue(NAME).toStringUtf8();
+        int at = info.indexOf(head);
+        int end = at < 0 ? -1 : info.indexOf('"', at + head.length());
+        return end < 0 ? null : Subject.of(info.substring(at + head.length(), end));
     }
 
     /** The message as its client has sent it. */
     public static Message remove(Message request) {
-        String lines = otherLines(request);
-        return HeaderBlocks.replace(request, lines.equals(VERSION + LINE_END) ? "" : lines + LINE_END);
+        return HeaderBlocks.replace(request, otherHeaders(request));
     }
 
-    /** The header block without this header, and without the empty line at its end. */
-    private static String otherLines(Message request) {
-        ByteBuf content = request.content();
-        String original = content.toString(content.readerIndex(), request.headerBytes(), StandardCharsets.ISO_8859_1);
-        StringBuilder headers = new StringBuilder(original.lines().findFirst().orElse(VERSION)).append(LINE_END);
-        original.lines()
-                .skip(1)
-                .filter(line -> !line.isEmpty() && !line.regionMatches(true, 0, INFO, 0, INFO.length() - 1))
-                .forEach(line -> headers.append(line).append(LINE_END));
-        return headers.toString();
+    private static HeaderBlock otherHeaders(Message request) {
+        return request.headers(Integer.MAX_VALUE).withoutAnySpellingOf(NAME);
     }
 }

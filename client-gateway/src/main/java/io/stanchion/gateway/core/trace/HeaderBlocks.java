@@ -4,19 +4,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import java.nio.charset.StandardCharsets;
+import io.stanchion.proto.HeaderBlock;
 
 /** Gives a message other headers. */
 public final class HeaderBlocks {
     private HeaderBlocks() {}
 
-    /**
-     * The caller releases the content of the result. A large payload is not copied.
-     *
-     * @param block one character for each byte
-     */
-    public static Message replace(Message message, String block) {
-        byte[] headers = block.getBytes(StandardCharsets.ISO_8859_1);
+    /** The caller releases the content of the result. A large payload is not copied. */
+    public static Message replace(Message message, HeaderBlock block) {
+        byte[] headers = block.toByteArray();
         return new Message(
                 message.subject(),
                 message.reply(),

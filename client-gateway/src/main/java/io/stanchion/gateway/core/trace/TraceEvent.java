@@ -79,18 +79,15 @@ final class TraceEvent {
 
     private static void writeRequest(Message message, JsonGenerator json) throws IOException {
         Map<String, List<String>> headers = new LinkedHashMap<>();
-        String block =
-                new String(TraceHeaders.blockOf(message).getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-        int chars = 0;
-        for (String line : block.lines().skip(1).toList()) {
-            int colon = line.indexOf(':');
+        int[] chars = {0};
+        message.headers(TraceHeaders.BYTES_MAX).forEach((name, value) -> {
+            int length = name.length() + ": ".length() + value.length();
             // Tools need the hop to put the events together.
-            if (colon > 0 && (chars + line.length() <= HEADER_CHARS_MAX || line.startsWith(TraceHeaders.HOP))) {
-                chars += line.length();
-                headers.computeIfAbsent(line.substring(0, colon), name -> new ArrayList<>())
-                        .add(line.substring(colon + 1).strip());
+            if (chars[0] + length <= HEADER_CHARS_MAX || TraceHeaders.HOP.equals(name + ":")) {
+                chars[0] += length;
+                headers.computeIfAbsent(name, key -> new ArrayList<>()).add(value);
             }
-        }
+        });
         json.writeObjectFieldStart("header");
         for (Map.Entry<String, List<String>> header : headers.entrySet()) {
             json.writeFieldName(header.getKey());

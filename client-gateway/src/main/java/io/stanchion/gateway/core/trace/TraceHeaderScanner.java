@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.HeaderBlock;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
@@ -11,7 +12,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@link TraceHeaders} in a header block of any size. It allocates nothing for other headers. Each thread has its own. */
+/**
+ * Finds the {@link TraceHeaders} in a header block of any size. It reads the lines that {@link HeaderBlock} reads, but allocates nothing for other
+ * headers; {@code TraceHeaderScannerTest} compares the two. Each thread has its own.
+ */
 final class TraceHeaderScanner {
     private static final FastThreadLocal<TraceHeaderScanner> OWN = new FastThreadLocal<>() {
         @Override
@@ -39,7 +43,7 @@ final class TraceHeaderScanner {
 
     private final byte[] window = new byte[WINDOW_BYTES];
 
-    /** The beginning of the present line, without the blanks that follow a colon. It has room for more than a valid destination. */
+    /** The beginning of the present line, without the blanks that follow its first colon. It has room for more than a valid destination. */
     private final byte[] line = new byte[2 * Tracer.DESTINATION_BYTES_MAX];
 
     private @Nullable Subject destination;
@@ -101,21 +105,27 @@ final class TraceHeaderScanner {
 
     private void read(ByteBuf content, int headerBytes) {
         int length = 0;
+        int valueStart = -1;
+        boolean isFirstLine = true;
+        byte previous = 0;
         for (int start = 0; start < headerBytes && lines <= LINES_MAX; start += WINDOW_BYTES) {
             int count = Math.min(WINDOW_BYTES, headerBytes - start);
             content.getBytes(content.readerIndex() + start, window, 0, count);
             for (int i = 0; i < count; i++) {
                 byte b = window[i];
-                if (b == '\r' || b == '\n') {
-                    onLine(length);
+                if (b == '\n' && previous == '\r') {
+                    onLine(isFirstLine ? 0 : length - 1);
                     length = 0;
-                } else if (length < line.length
-                        && !((b == ' ' || b == '\t') && length > 0 && line[length - 1] == ':')) {
+                    valueStart = -1;
+                    isFirstLine = false;
+                } else if (length < line.length && !(length == valueStart && (b == ' ' || b == '\t'))) {
                     line[length++] = b;
+                    valueStart = b == ':' && valueStart < 0 ? length : valueStart;
                 }
+                previous = b;
             }
         }
-        onLine(length);
+        onLine(isFirstLine ? 0 : length);
     }
 
     private void onLine(int length) {

@@ -1,9 +1,10 @@
 package io.stanchion.gateway.core.trace;
 
-import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.proto.HeaderBlock;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the headers of a message ask of tracing.
  *
- * <p>Parsers differ on malformed and repeated headers, and no later server may find a request that this node has not checked. So a lone CR or LF
- * ends a line too, any line counts, and {@link #rewrite} passes on only what was read here.
+ * <p>Parsers differ on malformed and repeated headers, and no later server may find a request that this node has not checked. So every
+ * repetition counts, and {@link #rewrite} passes on only what was read here.
  *
  * @param destination null if the message names none
  * @param hop the position of this server in the trace, such as {@code 1.2}; empty if there is none
@@ -35,49 +36,32 @@ public record TraceHeaders(@Nullable Subject destination, boolean isOnly, String
     /** Turns tracing off for all later servers. */
     static final TraceHeaders OFF = new TraceHeaders(null, false, "", false);
 
-    private static final String VERSION = "NATS/1.0";
-    private static final String LINE_END = "\r\n";
-
-    /** One character for each byte. */
-    static String blockOf(Message message) {
-        ByteBuf content = message.content();
-        return content.toString(
-                content.readerIndex(), Math.min(BYTES_MAX, message.headerBytes()), StandardCharsets.ISO_8859_1);
-    }
-
     /** Whether the previous server has read the same destination in the same account as this node, and so has checked the permission for it. */
     static boolean areUnambiguous(Message message) {
-        List<String> lines = List.of(blockOf(message).stripTrailing().split(LINE_END, -1));
-        return lines.get(0).equals(VERSION)
+        HeaderBlock headers = message.headers(BYTES_MAX);
+        List<String> lines = headers.lines();
+        boolean isWellFormedWithoutStatus =
+                HeaderBlock.EMPTY.with(lines).toString().equals(headers.toString());
+        return isWellFormedWithoutStatus
                 && lines.stream().filter(line -> line.startsWith(DESTINATION)).count() <= 1
-                && lines.stream().noneMatch(line -> line.startsWith(ORIGIN_ACCOUNT))
-                && lines.stream()
-                        .skip(1)
-                        .allMatch(line -> line.contains(":") && !line.contains("\r") && !line.contains("\n"))
-                && blockOf(message).endsWith(LINE_END);
+                && !headers.hasPrefix(ORIGIN_ACCOUNT)
+                && lines.stream().allMatch(line -> line.contains(":"));
     }
 
     /** Lends the receiver a copy of the message with these headers in place of its own. Returns the receiver's result. */
     boolean rewrite(Message message, Predicate<Message> receiver) {
-        ByteBuf content = message.content();
-        List<String> lines = content.toString(content.readerIndex(), message.headerBytes(), StandardCharsets.ISO_8859_1)
-                .lines()
-                .toList();
-        // Behind a status, nats-server would not look for the header that keeps it from delivering.
-        boolean keepsFirstLine = !isOnly && !lines.isEmpty() && isPassedOn(lines.get(0));
-        StringBuilder block = new StringBuilder(keepsFirstLine ? lines.get(0) : VERSION).append(LINE_END);
+        List<String> lines = new ArrayList<>();
         if (destination != null) {
-            append(DESTINATION, new String(destination.array(), StandardCharsets.ISO_8859_1), block);
+            append(DESTINATION, new String(destination.array(), StandardCharsets.ISO_8859_1), lines);
         } else if (!isSampled) {
-            append(DESTINATION, DISABLED, block);
+            append(DESTINATION, DISABLED, lines);
         }
-        append(ONLY, isOnly ? "true" : "", block);
-        append(HOP, hop, block);
-        lines.stream()
-                .skip(1)
-                .filter(TraceHeaders::isPassedOn)
-                .forEach(line -> block.append(line).append(LINE_END));
-        Message copy = HeaderBlocks.replace(message, block.append(LINE_END).toString());
+        append(ONLY, isOnly ? "true" : "", lines);
+        append(HOP, hop, lines);
+        HeaderBlock others = message.headers(Integer.MAX_VALUE).without(DESTINATION, ONLY, HOP, ORIGIN_ACCOUNT);
+        lines.addAll(others.lines());
+        // Behind a status, nats-server would not look for the header that keeps it from delivering.
+        Message copy = HeaderBlocks.replace(message, isOnly ? HeaderBlock.EMPTY.with(lines) : others.withOnly(lines));
         try {
             return receiver.test(copy);
         } finally {
@@ -85,17 +69,9 @@ public record TraceHeaders(@Nullable Subject destination, boolean isOnly, String
         }
     }
 
-    private static boolean isPassedOn(String line) {
-        return !line.isEmpty()
-                && !line.startsWith(DESTINATION)
-                && !line.startsWith(ONLY)
-                && !line.startsWith(HOP)
-                && !line.startsWith(ORIGIN_ACCOUNT);
-    }
-
-    private static void append(String name, String value, StringBuilder block) {
+    private static void append(String name, String value, List<String> lines) {
         if (!value.isEmpty()) {
-            block.append(name).append(' ').append(value).append(LINE_END);
+            lines.add(name + " " + value);
         }
     }
 }

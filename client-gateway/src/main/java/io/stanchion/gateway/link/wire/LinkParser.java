@@ -11,6 +11,7 @@ import io.stanchion.gateway.wire.DecimalCodec;
 import io.stanchion.gateway.wire.IncrementalParser;
 import io.stanchion.gateway.wire.LargePayloadCollector;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.proto.HeaderBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -230,8 +231,8 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
             return false;
         }
         admitOrSkip(
-                RequestInfoHeader.importerIn(
-                        in.toString(in.readerIndex(), frame.headerBytes(), StandardCharsets.UTF_8)),
+                RequestInfoHeader.importerIn(new HeaderBlock(
+                        in.toString(in.readerIndex(), frame.headerBytes(), StandardCharsets.ISO_8859_1))),
                 sink);
         return true;
     }

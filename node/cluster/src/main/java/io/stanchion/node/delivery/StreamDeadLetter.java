@@ -1,17 +1,15 @@
 package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.jetstream.NatsHeaderCursor;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.command.ResentLetter;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +24,20 @@ public final class StreamDeadLetter {
 
     private static final String OWN = "Stanchion-Dead-";
     private static final String RENAMED = "Stanchion-Original-";
-    private static final String LINE_END = "\r\n";
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
-    /** Leaves room for the header that counts the dropped ones. */
-    private static final int HEADER_BYTES_MAX = NatsHeaderCursor.BYTES_MAX - 64;
+    /** Leaves room for the version, and for the header that counts the dropped ones. */
+    private static final int HEADER_BYTES_MAX = HeaderBlock.STORED_BYTES_MAX - 64;
 
     private final StreamRecordCursor.Fields stored;
-    private final TimerHeaders headers;
+    private final HeaderBlock headers;
     private final @Nullable LargeMessageReference large;
 
     /** @param record of a message or a letter, without its length; for a large one, its {@link LargeMessageReference#reply} */
     public StreamDeadLetter(ByteString record, @Nullable LargeMessageReference large) {
         this.stored = StreamRecordCursor.parse(record);
-        this.headers = new TimerHeaders(stored.headers());
+        this.headers = HeaderBlock.of(stored.headers());
         this.large = large;
     }
 
@@ -60,7 +57,7 @@ public final class StreamDeadLetter {
                 line("Hops", hops),
                 stored.subject().isEmpty()
                         ? line("Subject", origin.defaultSubject())
-                        : OWN + "Subject: " + stored.subject().toString(StandardCharsets.ISO_8859_1)));
+                        : HeaderBlock.line(OWN + "Subject", stored.subject())));
         if (!origin.detail().isEmpty()) {
             lines.add(line("Detail", CONTROL.matcher(origin.detail()).replaceAll(" ")));
         }
@@ -100,41 +97,35 @@ public final class StreamDeadLetter {
         return NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
     }
 
-    /** Lines have one character for each byte. */
     private static String line(String name, Object value) {
-        return TimerHeaders.line(OWN + name, value.toString()).toString(StandardCharsets.ISO_8859_1);
+        return HeaderBlock.line(OWN + name, value.toString());
     }
 
     private List<String> otherLines() {
-        return Arrays.stream(
-                        stored.headers().toString(StandardCharsets.ISO_8859_1).split(LINE_END, -1))
-                .skip(1)
-                .filter(line -> !line.isEmpty() && !line.startsWith(OWN))
+        return headers.without(OWN).lines().stream()
                 .map(line -> line.startsWith("Nats-") ? RENAMED + line : line)
                 .toList();
     }
 
     private ByteString toRun(ByteString subject, List<String> lines) {
-        ByteString block = lines.isEmpty() ? ByteString.EMPTY : toBlock(lines);
-        ByteString record = StreamRecordCursor.of(subject, block, stored.data());
+        ByteString record = StreamRecordCursor.of(subject, toBlock(lines), stored.data());
         return large == null
                 ? RunRecordCursor.of(record)
                 : new LargeMessageReference(large.dataId(), large.dataBytes(), record).toRun();
     }
 
     private static ByteString toBlock(List<String> lines) {
-        StringBuilder block = new StringBuilder("NATS/1.0").append(LINE_END);
-        int dropped = 0;
+        List<String> kept = new ArrayList<>();
+        int bytes = 0;
         for (String line : lines) {
-            if (block.length() + line.length() > HEADER_BYTES_MAX) {
-                dropped++;
-            } else {
-                block.append(line).append(LINE_END);
+            if (bytes + line.length() <= HEADER_BYTES_MAX) {
+                kept.add(line);
+                bytes += line.length() + 2; // CRLF
             }
         }
-        if (dropped > 0) {
-            block.append(line("Dropped-Headers", dropped)).append(LINE_END);
+        if (kept.size() < lines.size()) {
+            kept.add(line("Dropped-Headers", lines.size() - kept.size()));
         }
-        return ByteString.copyFrom(block.append(LINE_END).toString(), StandardCharsets.ISO_8859_1);
+        return HeaderBlock.EMPTY.with(kept).toByteString();
     }
 }

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.KeyInfo;
 import io.stanchion.proto.admin.KeysRequest;
@@ -19,7 +21,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * One page of the keys of a bucket, or of the objects of an object store, by name. The index of an encrypted store has no order, so each page
@@ -28,9 +29,6 @@ import java.util.regex.Pattern;
 final class BucketListing {
     /** More than a page, because some keys turn out to be deleted. */
     private static final int CANDIDATES_MAX = 1_001;
-
-    private static final Pattern DELETE_MARKER =
-            Pattern.compile("\r\n(KV-Operation: *(DEL|PURGE)\r|Nats-Marker-Reason:)");
 
     private final KeysRequest request;
     private final StoredStream stream;
@@ -110,7 +108,9 @@ final class BucketListing {
 
     private boolean isDeleted(StoredMessage last) {
         if (!hasObjects) {
-            return DELETE_MARKER.matcher(last.getHeaders().toStringUtf8()).find();
+            HeaderBlock headers = HeaderBlock.of(last.getHeaders());
+            return TimerHeaders.isMarker(headers)
+                    || headers.text("KV-Operation").equals("DEL");
         }
         try (JsonParser json = Json.FACTORY.createParser(last.getData().toStringUtf8())) {
             return json.nextToken() == JsonToken.START_OBJECT

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.StreamRecordCursor;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The ack subject is {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.<consumer sequence>.<time>.<pending>}.
  */
 public final class OutgoingMessage {
-    private static final ByteString NO_HEADERS = ByteString.copyFromUtf8("NATS/1.0\r\n\r\n");
-    private static final int CRLF_BYTES = 2;
 
     private static final int DIGITS_MAX = 19;
 
@@ -68,14 +67,13 @@ public final class OutgoingMessage {
 
     /** Replaces the data by a header with its size. */
     void keepHeadersOnly() {
-        addHeader("Nats-Msg-Size: " + dataBytes());
+        addHeader("Nats-Msg-Size", Integer.toString(dataBytes()));
         data = ByteString.EMPTY;
         large = null;
     }
 
-    void addHeader(String line) {
-        ByteString block = headers.size() < NO_HEADERS.size() ? NO_HEADERS : headers;
-        headers = block.substring(0, block.size() - CRLF_BYTES).concat(ByteString.copyFromUtf8(line + "\r\n\r\n"));
+    void addHeader(String name, String value) {
+        headers = HeaderBlock.of(headers).with(HeaderBlock.line(name, value)).toByteString();
     }
 
     /** This message and the matching ones that follow. */

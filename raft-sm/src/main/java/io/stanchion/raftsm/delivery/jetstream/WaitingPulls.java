@@ -336,7 +336,7 @@ final class WaitingPulls implements Receivers {
             pull.pinId = priority.pin(pull.request, nowNanos);
             if (!pull.pinId.isEmpty()) {
                 // As in nats-server, this header does not count for max_bytes.
-                message.addHeader("Nats-Pin-Id: " + pull.pinId);
+                message.addHeader("Nats-Pin-Id", pull.pinId);
             }
         }
         sink.send(member, pull.inbox, message);

@@ -3,6 +3,7 @@ package io.stanchion.node.cli.command;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.admin.AdminReply;
@@ -14,6 +15,7 @@ import io.stanchion.proto.admin.StoredMessage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -55,12 +57,11 @@ final class MessageCommands {
         if (message.hasSubject()) {
             out.println("    subject: " + text(message.getSubjectBytes()));
         }
-        message.getHeaders()
-                .toStringUtf8()
-                .lines()
-                .skip(1)
-                .filter(line -> !line.isEmpty())
-                .forEach(line -> out.println("    header: " + text(ByteString.copyFromUtf8(line))));
+        for (String line : HeaderBlock.of(message.getHeaders()).lines()) {
+            out.println("    header: "
+                    + text(ByteString.copyFrom(line, StandardCharsets.ISO_8859_1))
+                            .replace('\n', '\u00b7'));
+        }
     }
 
     /** Text as it is, except for characters that would control the terminal. */

@@ -1,5 +1,6 @@
 package io.stanchion.node.cli.importer;
 
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LoadLimits;
 import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.jetstream.ExportPage;
@@ -79,7 +80,8 @@ public final class JetStreamVerifier {
     private void onUnmatched(StoredMessage message, ExportPage stream, String problem) {
         StreamConfig config = stream.getInfo().getConfig();
         long ageNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - message.getTimeNanos();
-        long ttlSeconds = config.getAllowMsgTtl() ? new TimerHeaders(message.getHeaders()).ttlSecondsIn(config) : 0;
+        long ttlSeconds =
+                config.getAllowMsgTtl() ? TimerHeaders.ttlSecondsIn(HeaderBlock.of(message.getHeaders()), config) : 0;
         boolean isExpired = (ttlSeconds > 0 && ageNanos >= TimeUnit.SECONDS.toNanos(ttlSeconds))
                 || (config.getMaxAgeNanos() > 0 && ageNanos >= config.getMaxAgeNanos());
         if ((!isExpired || ttlSeconds == TimerHeaders.NEVER) && !isGeneratedLater(message, stream)) {
@@ -89,7 +91,7 @@ public final class JetStreamVerifier {
 
     /** After the move, each server fires the schedules and writes the delete markers on its own. */
     private static boolean isGeneratedLater(StoredMessage message, ExportPage stream) {
-        TimerHeaders headers = new TimerHeaders(message.getHeaders());
+        HeaderBlock headers = HeaderBlock.of(message.getHeaders());
         return !stream.getIsStaged()
                 && message.getSequence() > stream.getLoadedUntil()
                 && (headers.has(TimerHeaders.SCHEDULER) || headers.has(TimerHeaders.MARKER_REASON));

@@ -4,16 +4,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.jetstream.NatsHeaderCursor;
 import io.stanchion.gateway.jetstream.OriginReader;
 import io.stanchion.gateway.jetstream.StoredHeaders;
 import io.stanchion.gateway.jetstream.StreamSubjectTransform;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.SourceNames;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.StreamSources;
+import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.stream.CopyProto;
@@ -154,7 +155,7 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
         Subject stored = ofStream.applyToCopy(transforms.get(match).applyToCopy(subject));
         ByteString headers = message.headers();
         if (!headers.isEmpty()) {
-            addConditions(new NatsHeaderCursor(headers));
+            addConditions(HeaderBlock.of(headers));
         }
         if (step.config().hasMirror()) {
             headers = StoredHeaders.ofMirror(headers);
@@ -170,18 +171,16 @@ final class CopyCommandBuilder implements MessageReader.ReferenceSink {
     }
 
     /** The origin has checked the expectations. A mirror takes duplicates too, because it must not differ from its origin. */
-    private void addConditions(NatsHeaderCursor header) {
+    private void addConditions(HeaderBlock headers) {
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
-        while (header.next()) {
-            if (header.name().equals("Msg-Id") && !step.config().hasMirror()) {
-                conditions.setMessageId(header.value());
-            } else if (header.name().equals("Rollup") && step.config().getAllowRollup()) {
-                if (header.text().equalsIgnoreCase("sub")) {
-                    conditions.setRollup(PublishConditions.Rollup.SUBJECT);
-                } else if (header.text().equalsIgnoreCase("all")) {
-                    conditions.setRollup(PublishConditions.Rollup.ALL);
-                }
-            }
+        if (!step.config().hasMirror()) {
+            conditions.setMessageId(headers.value("Nats-Msg-Id"));
+        }
+        String rollup = step.config().getAllowRollup() ? headers.text(TimerHeaders.ROLLUP) : "";
+        if (rollup.equalsIgnoreCase("sub")) {
+            conditions.setRollup(PublishConditions.Rollup.SUBJECT);
+        } else if (rollup.equalsIgnoreCase("all")) {
+            conditions.setRollup(PublishConditions.Rollup.ALL);
         }
         if (!conditions.getMessageId().isEmpty() || conditions.getRollup() != PublishConditions.Rollup.NONE) {
             run.addConditions(conditions.setIndex(records.size()));
