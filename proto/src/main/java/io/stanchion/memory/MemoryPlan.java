@@ -1,10 +1,14 @@
 package io.stanchion.memory;
 
+import io.stanchion.limit.LimitCounters;
+
 /**
  * The memory of one node, and the size of each {@link MemoryPool} in it. The plan is part of the node's configuration, because several nodes
  * may share a JVM. Nodes may have different plans, so apply must not look at one.
+ *
+ * @param limitCounters where the pools and all other limits of the node report that they have acted
  */
-public record MemoryPlan(long totalBytes) {
+public record MemoryPlan(long totalBytes, LimitCounters limitCounters) {
     /** The ratio of {@code -Xmx} to the heap that the parallel collector reports. */
     public static final double XMX_FACTOR = 9.0 / 8;
 
@@ -15,6 +19,11 @@ public record MemoryPlan(long totalBytes) {
     private static final int SPARE_PART = 8;
 
     private static final long SLOW_GROWTH_FROM_BYTES = 1L << 30;
+
+    /** A plan with new counters. */
+    public MemoryPlan(long totalBytes) {
+        this(totalBytes, new LimitCounters());
+    }
 
     /** The plan of a node or a tool that has the JVM to itself. */
     public static MemoryPlan ofWholeHeap() {

@@ -86,8 +86,8 @@ public abstract class FuzzTarget {
 
     private ProcessBuilder jazzer(Path results, Path corpus, Path scratch) {
         // That package is mostly generated, and slow to instrument.
-String excluded = getClass().getPackageName().equals("io.stanchion.proto") ? "" : "io.stanchion.proto.**";
-return new ProcessBuilder(
+        String excluded = getClass().getPackageName().equals("io.stanchion.proto") ? "" : "io.stanchion.proto.**";
+        return new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:+UseSerialGC",

@@ -21,6 +21,7 @@ import io.stanchion.gateway.security.ocsp.OcspService;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
@@ -103,6 +104,10 @@ public final class GatewayContext {
         this.saturated = saturated;
         this.interestComplete = interestComplete;
         this.nanoTime = nanoTime;
+    }
+
+    public LimitCounters limitCounters() {
+        return accounts.limitCounters();
     }
 
     public OcspService ocsp() {

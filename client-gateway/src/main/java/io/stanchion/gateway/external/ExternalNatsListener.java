@@ -6,7 +6,7 @@ import io.nats.client.Consumer;
 import io.nats.client.ErrorListener;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.security.tls.TlsErrors;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.stanchion.gateway.external;
 
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;

@@ -25,7 +25,7 @@ import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.stan.ConnectRequest;

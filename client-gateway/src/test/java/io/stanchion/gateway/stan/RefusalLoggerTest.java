@@ -2,7 +2,7 @@ package io.stanchion.gateway.stan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.stan.ConnectRequest;
 import io.stanchion.proto.stan.SubscriptionRequest;

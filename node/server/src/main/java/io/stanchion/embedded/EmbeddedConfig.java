@@ -22,7 +22,7 @@ record EmbeddedConfig(List<String> defaults, Path file, String text, List<String
         try {
             return new ConfigLoader(ProgramName.STANCHION)
                     .loadText(defaults, file, text, overrides)
-                    .with(memory);
+                    .with(new MemoryPlan(memory.totalBytes())); // each node has its own counters
         } catch (InvalidConfigException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.trace.TracingServer;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,6 +57,10 @@ public final class Accounts {
     /** The memory of the node, which all accounts share. */
     public MemoryPlan memoryPlan() {
         return memoryPlan;
+    }
+
+    public LimitCounters limitCounters() {
+        return memoryPlan.limitCounters();
     }
 
     /** Selects the destinations of mappings. To be called before any account has mappings. */

@@ -8,7 +8,7 @@ import io.stanchion.gateway.link.LinkDialler;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.RetryPolicy;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

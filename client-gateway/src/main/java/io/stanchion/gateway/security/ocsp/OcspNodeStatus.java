@@ -1,6 +1,6 @@
 package io.stanchion.gateway.security.ocsp;
 
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

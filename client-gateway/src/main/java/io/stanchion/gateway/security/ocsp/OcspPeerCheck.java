@@ -1,8 +1,8 @@
 package io.stanchion.gateway.security.ocsp;
 
 import io.stanchion.gateway.security.ocsp.OcspLookupException.Reason;
-import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.wire.Json;
+import io.stanchion.limit.RateLimitedLogger;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.stanchion.node.delivery;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.gateway.service.RateLimitedLogger;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.DeliverySize;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.peer.LargeChunk;
 import io.stanchion.proto.peer.LargeOffer;
 import io.stanchion.proto.peer.MeshReply;

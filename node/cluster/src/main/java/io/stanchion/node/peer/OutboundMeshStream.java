@@ -16,7 +16,7 @@ import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeMetadata;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;

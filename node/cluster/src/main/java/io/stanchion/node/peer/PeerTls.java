@@ -16,7 +16,7 @@ import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.ReloadableTlsIdentity;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;

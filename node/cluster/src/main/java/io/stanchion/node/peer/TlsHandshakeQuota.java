@@ -6,7 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.security.AddressLimitKey;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import java.net.InetAddress;
 import java.util.concurrent.Semaphore;

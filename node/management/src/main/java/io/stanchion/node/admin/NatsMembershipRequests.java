@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.peer.AdminCalls;
 import io.stanchion.node.peer.MembershipChangeCall;

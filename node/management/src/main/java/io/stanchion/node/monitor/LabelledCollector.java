@@ -5,14 +5,17 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.stanchion.gateway.core.memory.LargeMessageMemory.Usage;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.limit.Limit;
 import io.stanchion.node.monitor.MetricFamilies.Labelled;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.SubscriptionStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Collects the metrics that have labels. {@code metrics_max} bounds the number of their series. */
 final class LabelledCollector implements MultiCollector {
@@ -56,6 +59,19 @@ final class LabelledCollector implements MultiCollector {
                 "When the OCSP staple of a TLS block expires, Unix time",
                 stapleEnds(),
                 Instant::getEpochSecond);
+        families.counter(
+                "stanchion_limit_actions",
+                "How often a limit has paused, dropped, refused or closed something; the log has lines with the same name",
+                Stream.of(Limit.values())
+                        .map(limit -> new Labelled<>(
+                                MetricFamilies.labels(
+                                        "limit",
+                                        limit.label(),
+                                        "action",
+                                        limit.action().name().toLowerCase(Locale.ROOT)),
+                                limit))
+                        .toList(),
+                nodeInfo.memory().limitCounters()::count);
         largeMessages(families);
         new LinkMetrics(node.network(), families).collect();
         boolean isOn = nodeInfo.metricsMax() > 0 && node.outdatedReason().isEmpty();

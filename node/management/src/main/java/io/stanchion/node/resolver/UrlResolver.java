@@ -7,7 +7,7 @@ import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.thread.Threads;

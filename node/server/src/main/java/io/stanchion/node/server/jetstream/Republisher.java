@@ -8,7 +8,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.RepublishSender;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.storage.CorruptDataException;

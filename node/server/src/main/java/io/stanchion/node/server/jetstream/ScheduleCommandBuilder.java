@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.jetstream.MessageSchedule;
 import io.stanchion.gateway.jetstream.StreamSubjectTransform;
-import io.stanchion.gateway.service.RateLimitedLogger;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;

@@ -1,4 +1,4 @@
-package io.stanchion.gateway.service;
+package io.stanchion.limit;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.stanchion.gateway.service;
+package io.stanchion.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

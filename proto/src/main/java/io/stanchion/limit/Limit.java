@@ -1,0 +1,102 @@
+package io.stanchion.limit;
+
+import java.util.Locale;
+
+/** The limits that pause, drop or refuse. The table in {@code deploy/docs/reference/limits.md} describes them, in this order. */
+public enum Limit {
+    // Connections
+    MAX_CONNECTIONS(Action.CLOSES),
+    ACCOUNT_CONNECTIONS(Action.CLOSES),
+    TLS_CONNECTION_RATE(Action.REFUSES),
+    MAX_PAYLOAD(Action.CLOSES),
+    MAX_CONTROL_LINE(Action.CLOSES),
+    MAX_SUBSCRIPTIONS(Action.REFUSES),
+    MAX_PENDING(Action.CLOSES),
+    WRITE_DEADLINE(Action.CLOSES),
+    BUFFER_MEMORY(Action.CLOSES),
+    SUBSCRIPTION_MEMORY(Action.REFUSES),
+    REPLY_MEMORY(Action.DROPS),
+    LARGE_MESSAGE_MEMORY(Action.PAUSES),
+    LARGE_MESSAGE_HEAP(Action.DROPS),
+    WEBSOCKET_INFLATION(Action.PAUSES),
+
+    // Routing
+    SLOW_SUBSCRIBER(Action.PAUSES),
+    DELIVERY_BACKLOG(Action.PAUSES),
+    SEND_WINDOW(Action.PAUSES),
+    SEND_QUEUE(Action.DROPS),
+    FAN_OUT_QUEUE(Action.DROPS),
+    IMPORT_FAN_OUT(Action.CLOSES),
+    PENDING_REPLIES(Action.DROPS),
+    TRACE_EVENTS(Action.DROPS),
+
+    // Links and other nodes
+    LOAD_SHEDDING(Action.DROPS),
+    LINK_MEMORY(Action.REFUSES),
+    LINK_INTEREST_TIME(Action.PAUSES),
+    LINK_REQUESTS(Action.REFUSES),
+    LINK_REFUSALS(Action.DROPS),
+    DISCOVERED_SERVERS(Action.REFUSES),
+    PEER_CONNECTIONS(Action.CLOSES),
+
+    // The log and the store
+    LOG_QUEUE(Action.PAUSES),
+    LOG_OVERLOAD(Action.REFUSES),
+    APPLY_TIME(Action.PAUSES),
+    APPLY_WORK(Action.REFUSES),
+    UNAPPLIED_ENTRIES(Action.PAUSES),
+    DISK_FREE_MIN(Action.REFUSES),
+    MAX_MEMORY(Action.REFUSES),
+    PENDING_MEMORY(Action.DROPS),
+    UNCOMMITTED_ACKS(Action.DROPS),
+
+    // NATS Streaming
+    MAX_CHANNELS(Action.REFUSES),
+    MAX_SUBS(Action.REFUSES),
+    STREAMING_SESSIONS(Action.REFUSES),
+    HELD_REQUESTS(Action.REFUSES),
+    EXTERNAL_INPUT(Action.DROPS),
+
+    // JetStream
+    JETSTREAM_QUOTA(Action.REFUSES),
+    STREAM_FULL(Action.REFUSES),
+    JETSTREAM_MEMORY(Action.REFUSES),
+    API_BACKLOG(Action.PAUSES),
+    API_COMMANDS(Action.PAUSES),
+    QUERY_BACKLOG(Action.PAUSES),
+    QUERY_OVERLOAD(Action.REFUSES),
+    OPEN_BATCHES(Action.REFUSES),
+    LEADER_CALLS(Action.REFUSES),
+    LEADER_REPLIES(Action.DROPS),
+    REPUBLISH_MEMORY(Action.DROPS),
+    REMOTE_ORIGIN_MEMORY(Action.DROPS),
+
+    // Monitoring
+    HTTP_CONNECTIONS(Action.CLOSES),
+    HTTP_MEMORY(Action.REFUSES),
+    HTTP_LOGINS(Action.REFUSES),
+    SYSTEM_REQUESTS(Action.DROPS);
+
+    /** What a limit does to the work that exceeds it. */
+    public enum Action {
+        PAUSES,
+        DROPS,
+        REFUSES,
+        CLOSES
+    }
+
+    private final Action action;
+
+    Limit(Action action) {
+        this.action = action;
+    }
+
+    public Action action() {
+        return action;
+    }
+
+    /** The name in the metrics, the log and the manual. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,47 @@
+package io.stanchion.limit;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts and logs how often each {@link Limit} has acted on one node. Apply records nothing, because every replica and every replay would count
+ * again: the node that proposed a command counts its refusal. Thread-safe.
+ */
+public final class LimitCounters {
+    private final AtomicLongArray counts = new AtomicLongArray(Limit.values().length);
+    private final Map<Limit, RateLimitedLogger> loggers = new ConcurrentHashMap<>();
+
+    /**
+     * Counts one action, and logs it with a rate limit.
+     *
+     * @param format a constant that says what has happened to whom, with {@code {}} for each argument
+     * @param arguments may be printed later, on another thread
+     */
+    public void record(Limit limit, String format, Object... arguments) {
+        record(limit, 1, format, arguments);
+    }
+
+    /** For an action that hits several messages at once. */
+    public void record(Limit limit, long count, String format, Object... arguments) {
+        counts.addAndGet(limit.ordinal(), count);
+        loggers.computeIfAbsent(limit, LimitCounters::newLogger).write(format, arguments);
+    }
+
+    public long count(Limit limit) {
+        return counts.get(limit.ordinal());
+    }
+
+    /** A pause loses nothing, and is normal at full load. So it is no warning. */
+    private static RateLimitedLogger newLogger(Limit limit) {
+        // Not in a static field: reading the configuration creates counters before logging is set up.
+        Logger log = LoggerFactory.getLogger(LimitCounters.class);
+        String format = "{} limit=" + limit.label();
+        return new RateLimitedLogger(
+                limit.action() == Limit.Action.PAUSES
+                        ? line -> log.info(format, line)
+                        : line -> log.warn(format, line));
+    }
+}

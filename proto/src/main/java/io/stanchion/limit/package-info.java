@@ -1,0 +1,2 @@
+/** How an operator learns which limit has acted: one name in the metrics and in the log. */
+package io.stanchion.limit;
