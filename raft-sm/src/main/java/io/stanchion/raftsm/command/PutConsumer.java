@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates a JetStream consumer, or updates the one that has this name. Repeating the same configuration succeeds. */
 record PutConsumer(PutConsumerProto proto) implements Command {
-    /** For the first check of the filters of a work queue. It is lower, because a node proposes several of these commands at a time. */
+    /** For the first check of the filters of a work queue. It is lower, because a node proposes up to 16 of these commands at a time, not 8. */
     private static final int QUICK_LOOKUPS_MAX = 10_000;
 
     static String check(PutConsumerProto proto) {
