@@ -143,4 +143,24 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
 
         assertThat(leader.info("C").getNumAckPending()).isZero();
     }
+
+    @Test
+    void shouldDropADeletedMessageOfTheFormerFilterAfterARestore() {
+        create(explicit().setFilterSubject("s.b"));
+        pull("i", batch(1));
+        after(0);
+        put(explicit().setFilterSubject("s.c"));
+        after(0);
+        commit();
+        StreamImage image = StreamImage.of(log);
+        leader.apply(StreamCommands.delete());
+        long id = leader.apply(image.begin(0)).getStream().getStreamId();
+        image.steps().forEach(step -> leader.apply(StreamImage.command(step.setStreamId(id))));
+        after(0);
+        assertThat(leader.info("C").getNumAckPending()).isEqualTo(1);
+
+        leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(2)));
+
+        assertThat(leader.info("C").getNumAckPending()).isZero();
+    }
 }

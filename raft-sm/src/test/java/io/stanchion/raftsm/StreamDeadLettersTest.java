@@ -103,6 +103,26 @@ final class StreamDeadLettersTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldKeepAResentMessageThatFailsAgainBeforeTheReplyToItsFirstLetter() {
+        deliverOne(Retention.LIMITS);
+        dead.put(leader, DeadLetterStream.config());
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        after(0);
+        commit();
+        Runnable lateReply = dead.propose(leader);
+        assertThat(dead.resend(leader).getResent()).isOne();
+        leader.takeEffects();
+        leader.takeTurn(); // not until idle: a leader sends no report while its letters are unanswered
+        assertThat(received).hasSize(1);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+
+        lateReply.run();
+        moveLetters();
+
+        assertThat(dead.letters).hasSize(2);
+    }
+
+    @Test
     void shouldCountNoFailureForADeliveryThatObjectStorageHasStalled() {
         deliverOne(Retention.LIMITS);
         assertThat(after(1_000)).containsExactly("i 1 x2 #2 +0");

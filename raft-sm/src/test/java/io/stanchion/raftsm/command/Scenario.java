@@ -44,6 +44,7 @@ import java.util.stream.Collectors;
  * <pre>
  * ack 1 1..3,5                               on the last ack inbox of subscription 1, or on the one that is named
  * unreported ack 1 4                         any line, and the leader ends before it has told the log
+ * report                                     one report to the log, without the dead letters that follow it
  * epoch 2 close alice                        any command, from a link that was served under epoch 2
  * expire 1                                   the timer of subscription 1 fires
  * redeliver 1 present-until=2s               the inbox of subscription 1 has a listener again
@@ -150,6 +151,7 @@ final class Scenario {
                 deliveriesMax = Integer.parseInt(words[1]);
                 leader.onLimitChanged();
             }
+            case "report" -> report();
             case "unsent" -> outlet.unsent.add(Long.parseLong(words[1]));
             case "sent" -> outlet.unsent.remove(Long.parseLong(words[1]));
             case "tiers" -> {
@@ -229,13 +231,17 @@ final class Scenario {
         }
         jetStream.runUntilIdle();
         while (isReporting && !leader.dirtyConsumers().isEmpty()) {
-            ReportProgressProto report = leader.dirtyConsumers().next();
-            apply(new ReportProgress(report.getTerm(), report.getConsumersList()), new ArrayList<>());
-            leader.onReported(report);
+            report();
             deadLetter();
             jetStream.runUntilIdle();
         }
         return outlet.take();
+    }
+
+    private void report() {
+        ReportProgressProto report = leader.dirtyConsumers().next();
+        apply(new ReportProgress(report.getTerm(), report.getConsumersList()), new ArrayList<>());
+        leader.onReported(report);
     }
 
     private void deadLetter() {
