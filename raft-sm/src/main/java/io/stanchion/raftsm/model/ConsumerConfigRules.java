@@ -242,7 +242,7 @@ public final class ConsumerConfigRules {
         }
         if (present.getOrderKeyCount() == 0 && wanted.getOrderKeyCount() > 0) {
             return JetStreamError.CONSUMER_CREATE_FAILED.with(
-                    "this consumer was created without stanchion.order_key, or by a version that ignores it; delete it and create it again");
+                    "this consumer was created without stanchion.order_key; delete it and create it again");
         }
         return FIXED.stream()
                 .filter(field ->

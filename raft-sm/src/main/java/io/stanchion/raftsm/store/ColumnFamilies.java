@@ -23,7 +23,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
  * The tables and how RocksDB is to keep them. Owns the native options, which must live as long as the database.
  *
  * <p>The order of the descriptors is that of {@link ChangeSet.Table}, then the messages, then the blobs, then RocksDB's own default family.
- * That one holds the index of streams: every database has it, so a version without JetStream and this one can open each other's databases.
+ * The default family holds the index of streams.
  *
  * <p>The messages table has a key for each run. The value is the run if it is small, and otherwise a reference to the same key in the
  * table of blobs. That table keeps its values in blob files, which compactions do not rewrite.

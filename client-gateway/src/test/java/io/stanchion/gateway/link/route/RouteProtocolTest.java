@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -314,24 +313,6 @@ class RouteProtocolTest {
 
         assertThat(router.hasInterest(Subject.of("last"))).isTrue();
         assertThat(received).containsExactly("inbox known: true");
-    }
-
-    @Test
-    void shouldDropNothingFromAStanchionNodeWithoutReceipts() throws IOException {
-        RawPeer peer = join("R", ",\"go\":\"java\"");
-        node.router("B");
-        node.router("A").subscribe(Subject.of("flood"), null, SubscriptionScope.CLUSTER, message -> {
-            long beganNanos = System.nanoTime();
-            while (System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(1)) {
-                Thread.onSpinWait();
-            }
-            return received.add("flood");
-        });
-
-        peer.write("RMSG A flood 0\r\n\r\n".repeat(1200));
-        peer.roundTrip();
-
-        assertThat(received).hasSize(1200);
     }
 
     @Test

@@ -43,13 +43,6 @@ class PeerAddressesTest {
     }
 
     @Test
-    void shouldLookInTheConfigurationForWhatAnOldLogDoesNotTell() {
-        known.follow(List.of(new GroupMember("b", "log-b", 0, 4301), new GroupMember("d", "log-d", 0, 4301)));
-        assertThat(known.all()).containsExactly("b", "c", "d");
-        assertThat(hosts()).containsExactly("file-b", "file-c");
-    }
-
-    @Test
     void shouldSayNothingTwice() {
         known.follow(places("log", "a", "b"));
         known.follow(places("log", "a", "b"));

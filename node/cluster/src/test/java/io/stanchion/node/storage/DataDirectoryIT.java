@@ -355,19 +355,20 @@ class DataDirectoryIT {
         assertRefused(this::open, obstacle, "see that this user may write there, or choose another with dir");
     }
 
+    /** The checksum fits, and the file is intact except for the replaced part. */
     @ParameterizedTest(name = "{index}")
-    @ValueSource(
-            strings = {
-                "",
-                "complete nonsense",
-                "cluster_id=orders\nnode_id=a\nincarnation=many\nstage=MEMBER\n",
-                "cluster_id=orders\nnode_id=a\nincarnation=5\nstage=KING\n",
-                "cluster_id=orders\nnode_id=a\nincarnation=5\nstage=MEMBER\nknown_nodes=\\u00\n",
-                "cluster_id=orders\nnode_id=a\ndirectory_id=x\nincarnation=5\nstage=MEMBER\nheard_of=b/many\n",
-                "cluster_id=orders\nstage=MEMBER\nincarnation=7\n",
-                "cluster_id=orders\nnode_id=a\n"
-            })
-    void shouldRefuseACorruptIdentityFile(String content) throws Exception {
+    @CsvSource({
+        "(?s).+, ''",
+        "(?s).+, complete nonsense",
+        "incarnation=.*, incarnation=many",
+        "stage=.*, stage=KING",
+        "known_nodes=.*, known_nodes=\\\\u00",
+        "heard_of=.*, heard_of=b/many",
+        "node_id=.*, ''",
+        "compared=.*, ''"
+    })
+    void shouldRefuseACorruptIdentityFile(String part, String replacement) throws Exception {
+        String content = NodeIdentityFile.read(root, "orders", "a").text().replaceFirst(part, replacement);
         writeIdentity(NodeIdentityFile.withChecksum(content).getBytes(StandardCharsets.UTF_8));
         assertRefused(
                 this::open, "file \"identity\" is corrupt", "restore that file or choose an empty directory with dir");

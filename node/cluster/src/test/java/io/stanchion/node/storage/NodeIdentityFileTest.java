@@ -1,6 +1,7 @@
 package io.stanchion.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,9 +50,9 @@ class NodeIdentityFileTest {
     }
 
     @Test
-    void shouldReadTheFileOfAVersionWithoutChecksums() throws IOException {
+    void shouldRefuseAFileWithoutAChecksum() throws IOException {
         Files.writeString(root.resolve(NodeIdentityFile.FILE), written.text());
 
-        assertThat(read()).isEqualTo(written);
+        assertThatThrownBy(this::read).hasMessageContaining("is corrupt");
     }
 }

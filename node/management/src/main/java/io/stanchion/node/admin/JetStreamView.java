@@ -31,8 +31,6 @@ public interface JetStreamView {
     /** The domain in the configuration of this node; empty for none. Does not block. */
     String domain();
 
-    /** What the cluster offers to clients. Does not block. */
-
     /** The limits in force. They come from the leader. */
     JetStreamLimits limits();
 

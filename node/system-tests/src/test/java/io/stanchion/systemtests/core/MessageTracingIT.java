@@ -106,13 +106,11 @@ class MessageTracingIT {
                 assertThat(next(received)).isEqualTo("marker");
             }
 
-            await().ignoreExceptions()
-                    .until(() -> a.jetStreamManagement()
-                                    .addStream(StreamConfiguration.builder()
-                                            .name("S")
-                                            .subjects("orders")
-                                            .build())
-                            != null);
+            a.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder()
+                            .name("S")
+                            .subjects("orders")
+                            .build());
             Connection narrow = connect("narrow", otherPort);
             publish(narrow, "orders", traced("t", false), "refused");
             await().untilAsserted(() ->

@@ -1,7 +1,6 @@
 package io.stanchion.systemtests.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -36,8 +35,7 @@ class SubjectMappingsIT {
                         .subjects("first.>", "second.>")
                         .subjectTransform(new SubjectTransform("second.*.*", "{{split(2,-)}}"))
                         .build();
-                await().ignoreExceptions()
-                        .until(() -> client.jetStreamManagement().addStream(stream) != null);
+                client.jetStreamManagement().addStream(stream);
 
                 client.jetStream().publish("orders.a", new byte[0]);
                 node.reload(text -> text.replace("first.", "second."));

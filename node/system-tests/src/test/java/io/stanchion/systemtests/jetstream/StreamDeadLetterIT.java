@@ -63,8 +63,6 @@ class StreamDeadLetterIT {
         cluster = TestCluster.startWith(SETTINGS, 3);
         shop = logIn("shop", "$JS.API");
         createStream("dead", RetentionPolicy.Limits);
-        await().ignoreExceptions()
-                .until(() -> shop.addOrUpdateConsumer("dead", consumer("upgraded", "nowhere")) != null);
     }
 
     @AfterAll
