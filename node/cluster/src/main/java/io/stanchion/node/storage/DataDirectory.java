@@ -41,7 +41,6 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** The directory with the JWTs that were fetched from an account server. */
     public static final String ACCOUNTS = "accounts";
 
-    static final String PERMISSIONS_HINT = "see that this user may write there, or choose another with dir";
     private static final List<String> DATA = List.of("raft", "db", "install", "serve");
     private static final List<String> OWN_FILES = List.of(
             NodeIdentityFile.FILE,
@@ -122,7 +121,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             throw e;
         } catch (IOException e) {
             closeQuietly(lock);
-            throw new DataDirectoryException(root, "cannot be used", e, PERMISSIONS_HINT);
+            throw new DataDirectoryException(root, "cannot be used", e);
         }
     }
 
@@ -148,7 +147,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         } catch (DataDirectoryException e) {
             throw e;
         } catch (IOException e) {
-            throw new DataDirectoryException(root, "cannot be used", e, PERMISSIONS_HINT);
+            throw new DataDirectoryException(root, "cannot be used", e);
         }
     }
 
@@ -362,7 +361,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             change.make();
             quarantineReason = quarantine.quarantineReason().orElse("");
         } catch (IOException e) {
-            throw new DataDirectoryException(root, "cannot be written", e, PERMISSIONS_HINT);
+            throw new DataDirectoryException(root, "cannot be written", e);
         } finally {
             quarantineLock.unlock();
         }
@@ -400,7 +399,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         try {
             Directories.delete(raft());
         } catch (IOException e) {
-            throw new DataDirectoryException(root, "cannot be written", e, PERMISSIONS_HINT);
+            throw new DataDirectoryException(root, "cannot be written", e);
         }
     }
 

@@ -23,4 +23,21 @@ public class DataDirectoryException extends IOException {
     public DataDirectoryException(Path root, String what, IOException cause, String remedy) {
         super("data directory " + root + " " + what + ": " + IoErrors.ofDirectory(cause, root) + "; " + remedy, cause);
     }
+
+    /** With the remedy that fits the cause. */
+    DataDirectoryException(Path root, String what, IOException cause) {
+        this(
+                root,
+                what,
+                cause,
+                isDiskError(cause)
+                        ? "check the disk for errors and free space"
+                        : "see that this user may write there, or choose another with dir");
+    }
+
+    /** Java has no exception types for EIO, ENOSPC and EDQUOT. */
+    private static boolean isDiskError(IOException cause) {
+        return IoErrors.of(cause)
+                .matches("(?i).*(input/output error|I/O error|no space left|not enough space|quota exceeded).*");
+    }
 }

@@ -274,7 +274,7 @@ public record NodeIdentityFile(
                             + " cannot replace a file at once; choose one on a local disk with dir",
                     e);
         } catch (IOException e) {
-            throw new DataDirectoryException(root, "cannot be written", e, DataDirectory.PERMISSIONS_HINT);
+            throw new DataDirectoryException(root, "cannot be written", e);
         }
     }
 
