@@ -3,6 +3,7 @@ package io.stanchion.chaos.cluster;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A library between the nodes and libc that injects clock and fsync faults. It is compiled on demand, and each node's
@@ -14,7 +15,24 @@ public final class LibcInterposer {
     private static final int CLOCK_DRIFT = 8;
     private static final int CLOCK_DRIFT_START = 16;
     private static final int SYNC_DELAY = 24;
-    private static final int SYNC_FAILURES = 32;
+    private static final int SYNC_TO_FAIL = 32;
+    private static final int SYNC_FAILED = 40;
+
+    /** What an fsync makes durable. */
+    public enum SyncTarget {
+        /** Every file and directory that is not one of the other targets. */
+        LOG_OR_STORE(1),
+        /** The next version of a small file that is replaced atomically, such as {@code identity.new}. */
+        REPLACEMENT_FILE(2),
+        /** The data directory itself, after a rename in it. */
+        DATA_DIRECTORY(4);
+
+        private final int bit;
+
+        SyncTarget(int bit) {
+            this.bit = bit;
+        }
+    }
 
     private final ClusterPlan plan;
     private final Path library;
@@ -72,17 +90,21 @@ public final class LibcInterposer {
         set(node, SYNC_DELAY, millis * 1_000);
     }
 
-    /**
-     * That many fsyncs fail with EIO, and the ones after them succeed. Small files that are replaced atomically, such as {@code identity}, are
-     * spared. A node may survive that failure, because the file is intact in its old or new version.
-     */
-    public void failSyncs(NodeProcess node, long count) {
-        set(node, SYNC_FAILURES, count);
+    /** The next fsync of one of these targets fails with EIO. Later ones succeed. */
+    public void failNextSync(NodeProcess node, SyncTarget... targets) {
+        set(node, SYNC_FAILED, 0);
+        set(
+                node,
+                SYNC_TO_FAIL,
+                Stream.of(targets).mapToInt(target -> target.bit).sum());
     }
 
-    /** How many fsyncs are still to fail. */
-    public long syncsToFail(NodeProcess node) {
-        return control(planOf(node)).get(SYNC_FAILURES);
+    /** The target of the fsync that has failed since {@link #failNextSync}, if any. */
+    public Optional<SyncTarget> failedSync(NodeProcess node) {
+        long bit = control(planOf(node)).get(SYNC_FAILED);
+        return Stream.of(SyncTarget.values())
+                .filter(target -> target.bit == bit)
+                .findFirst();
     }
 
     /** Removes all injected faults of this node. */

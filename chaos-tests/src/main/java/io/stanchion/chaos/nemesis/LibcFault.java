@@ -3,6 +3,7 @@ package io.stanchion.chaos.nemesis;
 import io.stanchion.chaos.cluster.Await;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.LibcInterposer;
+import io.stanchion.chaos.cluster.LibcInterposer.SyncTarget;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.Fault;
@@ -15,11 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Injects a clock or fsync fault into a node. Only a failed fsync may cause the node to exit, and it must. */
+/** Injects a clock or fsync fault into a node. Only a failed fsync may cause the node to exit. */
 record LibcFault(String name, Targets targets, Guarantee guarantee, Injection injection) implements Nemesis {
     private static final ClusterRequirements LIBC = ClusterRequirements.of(ClusterRequirements.Part.LIBC);
     private static final String CLOCK = "clock-";
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SURVIVAL_TIME = Duration.ofSeconds(3);
     private static final long JUMP_MOST_MILLIS = 3_600_000;
     private static final long DRIFT_MOST_PPM = 200_000;
 
@@ -74,21 +76,18 @@ record LibcFault(String name, Targets targets, Guarantee guarantee, Injection in
         return "clock drifts by " + partsPerMillion + " ppm";
     }
 
-    /**
-     * After a failed fsync, the content of the disk is unknown, so the node must not continue with its state in memory.
-     */
+    /** Fails the next fsync of any file. If the node rightly survives that, an fsync of its log or store fails next. */
     private static void failSync(
             List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException {
         NodeProcess node = chosen.get(0);
         try {
-            cluster.libc().failSyncs(node, 1);
-            faults.record(node.id() + ": one fsync fails");
-            Await.until(
-                    "node " + node.id() + " has nothing to fsync",
-                    SYNC_TIMEOUT,
-                    () -> cluster.libc().syncsToFail(node) <= 0);
-            Restarts.awaitFault(node, faults);
+            cluster.libc().failNextSync(node, SyncTarget.values());
+            if (survivesFailedSync(node, cluster, faults)) {
+                cluster.libc().failNextSync(node, SyncTarget.LOG_OR_STORE);
+                awaitFailedSync(node, cluster, faults);
+                Restarts.awaitFault(node, faults);
+            }
             FaultDuration.between(500, 5_000, random);
         } finally {
             cluster.libc().heal(node);
@@ -96,6 +95,30 @@ record LibcFault(String name, Targets targets, Guarantee guarantee, Injection in
             node.start();
             faults.record("started " + node.id());
         }
+    }
+
+    /**
+     * After a failed fsync of the log or the store, the content of the disk is unknown, so the node must exit. A file that is replaced atomically is
+     * intact in its old or new version. After that failure, the node must either exit or be ready.
+     */
+    static boolean survivesFailedSync(NodeProcess node, ProcessCluster cluster, FaultLog faults) {
+        if (awaitFailedSync(node, cluster, faults) == SyncTarget.LOG_OR_STORE
+                || Await.tryUntil(SURVIVAL_TIME, () -> !node.isAlive())
+                || !Await.tryUntil(SYNC_TIMEOUT, node.monitor()::isReady)) {
+            Restarts.awaitFault(node, faults);
+            return false;
+        }
+        faults.record(node.id() + " is still ready");
+        return true;
+    }
+
+    private static SyncTarget awaitFailedSync(NodeProcess node, ProcessCluster cluster, FaultLog faults) {
+        faults.record(node.id() + ": one fsync fails");
+        Await.until(
+                "node " + node.id() + " has nothing to fsync",
+                SYNC_TIMEOUT,
+                () -> cluster.libc().failedSync(node).isPresent());
+        return cluster.libc().failedSync(node).orElseThrow();
     }
 
     private static String slowDisk(LibcInterposer libc, NodeProcess node, RandomGenerator random) {

@@ -14,12 +14,16 @@
 #include <time.h>
 #include <unistd.h>
 
+/* As in LibcInterposer.SyncTarget. */
+enum sync_target { LOG_OR_STORE = 1, REPLACEMENT_FILE = 2, DATA_DIRECTORY = 4 };
+
 struct lies {
     int64_t clock_offset_nanos;
     int64_t clock_drift_ppm;
     int64_t clock_drift_start_nanos; /* time of day when the drift began */
     int64_t sync_delay_micros;
-    int64_t sync_failures; /* how many are still to fail; counted down here */
+    int64_t sync_to_fail; /* a set of sync_target: the next fsync of one of them fails, and clears the set */
+    int64_t sync_failed;  /* the sync_target of that fsync */
 };
 
 static struct lies truth;
@@ -73,19 +77,27 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
 }
 
 /* A node replaces a small file by syncing NAME.new, renaming it, and syncing the data directory, which has the file "identity". */
-static bool replaces_small_file(int fd, const char *path) {
+static enum sync_target target_of(int fd, const char *path) {
     const char *suffix = strrchr(path, '.');
-    return (suffix && strcmp(suffix, ".new") == 0) || faccessat(fd, "identity", F_OK, 0) == 0;
+    if (suffix && strcmp(suffix, ".new") == 0) {
+        return REPLACEMENT_FILE;
+    }
+    return faccessat(fd, "identity", F_OK, 0) == 0 ? DATA_DIRECTORY : LOG_OR_STORE;
 }
 
 /* Names the file in the node's log: if the node ignores the failure, that line is its only trace. */
 static bool take_failure(int fd) {
     char link[32], path[PATH_MAX] = "";
     snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
-    if (readlink(link, path, sizeof path - 1) < 0 || replaces_small_file(fd, path) || __sync_fetch_and_sub(&lies->sync_failures, 1) <= 0) {
+    if (readlink(link, path, sizeof path - 1) < 0) {
+        return false;
+    }
+    int64_t wanted = lies->sync_to_fail, target = target_of(fd, path);
+    if (!(wanted & target) || !__sync_bool_compare_and_swap(&lies->sync_to_fail, wanted, 0)) {
         return false;
     }
     dprintf(STDERR_FILENO, "libc-interposer: failing the fsync of %s\n", path);
+    lies->sync_failed = target;
     return true;
 }
 
@@ -93,7 +105,7 @@ static int sync_with(int (*real)(int), int fd) {
     if (lies->sync_delay_micros > 0) {
         usleep((useconds_t)lies->sync_delay_micros);
     }
-    if (lies->sync_failures > 0 && take_failure(fd)) {
+    if (lies->sync_to_fail && take_failure(fd)) {
         errno = EIO;
         return -1;
     }

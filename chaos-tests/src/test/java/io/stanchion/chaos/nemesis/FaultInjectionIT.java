@@ -4,9 +4,16 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.cluster.LibcInterposer.SyncTarget;
+import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.nemesis.model.Fault;
+import io.stanchion.chaos.nemesis.model.FaultLog;
+import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.nemesis.model.Nemesis;
+import io.stanchion.chaos.nemesis.model.Targets;
 import io.stanchion.chaos.workload.DurableSubscriber;
 import io.stanchion.chaos.workload.NumberedPayload;
 import io.stanchion.chaos.workload.PublishLedger;
@@ -14,9 +21,15 @@ import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Random;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
@@ -32,7 +45,54 @@ class FaultInjectionIT {
     @ParameterizedTest
     @ValueSource(strings = {"partition-leader", "power-cut-all", "fsync-error-leader"})
     void shouldKeepAcknowledgedMessagesThroughAFault(String name) throws Exception {
-        Nemesis nemesis = Nemeses.named(name).orElseThrow();
+        assertKeepsMessages(Nemeses.named(name).orElseThrow());
+    }
+
+    /** The publisher stays connected to the node whose fsyncs fail. */
+    @Test
+    void shouldServeOrExitWhenAnFsyncOfTheIdentityFailsBeforeOrAfterTheRename() throws Exception {
+        assertKeepsMessages(new Fault(
+                "fsync-error-identity",
+                Targets.LEADER,
+                ClusterRequirements.of(ClusterRequirements.Part.LIBC),
+                Guarantee.SHORT,
+                (chosen, cluster, random, faults) -> {
+                    failIdentitySync(SyncTarget.REPLACEMENT_FILE, chosen.get(0), cluster, faults);
+                    failIdentitySync(SyncTarget.DATA_DIRECTORY, chosen.get(0), cluster, faults);
+                }));
+    }
+
+    /** A node records each start of a peer in its identity file. */
+    private static void failIdentitySync(SyncTarget target, NodeProcess node, ProcessCluster cluster, FaultLog faults)
+            throws IOException {
+        NodeProcess peer = cluster.followersOf(node).get(0);
+        peer.kill();
+        int logged = Files.readString(node.logFile()).length();
+        cluster.libc().failNextSync(node, target);
+        peer.start();
+        await().until(() -> cluster.libc().failedSync(node).equals(Optional.of(target)));
+
+        if (LibcFault.survivesFailedSync(node, cluster, faults)) {
+            await().untilAsserted(
+                            () -> assertThat(Files.readString(node.logFile()).substring(logged))
+                                    .containsPattern(
+                                            "cannot record the report of node .* cannot be written: .*; check the disk for errors and free space"));
+        } else {
+            node.start();
+        }
+        cluster.awaitReady(TIMEOUT);
+        await().untilAsserted(() -> assertThat(identity(node).getProperty("heard_of"))
+                .contains(peer.id() + "/" + identity(peer).getProperty("incarnation")));
+        Elections.transferTo(node, cluster, faults);
+    }
+
+    private static Properties identity(NodeProcess node) throws IOException {
+        Properties identity = new Properties();
+        identity.load(new StringReader(Files.readString(node.dataDirectory().resolve("identity"))));
+        return identity;
+    }
+
+    private static void assertKeepsMessages(Nemesis nemesis) throws Exception {
         nemesis.skipReason().ifPresent(Assumptions::abort);
         try (ProcessCluster cluster = ProcessCluster.startFor(nemesis.requirements(), ClusterVariant.PLAIN)) {
             PublishLedger ledger = publishAndInjectFault(cluster, nemesis);
