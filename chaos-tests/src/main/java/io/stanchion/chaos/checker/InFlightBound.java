@@ -1,20 +1,26 @@
 package io.stanchion.chaos.checker;
 
 import io.stanchion.chaos.checker.input.CheckerInput;
+import io.stanchion.chaos.checker.input.Subscriptions;
 import io.stanchion.chaos.checker.input.Subscriptions.Subscription;
 import io.stanchion.chaos.history.Action;
 import io.stanchion.chaos.history.Event;
+import io.stanchion.chaos.workload.Limits;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * No subscriber has more unacknowledged new messages than its max in flight. The history sees a delivery later and an
  * acknowledgement earlier than the server, so its count never exceeds that of the server. In a queue group, a message
- * that moved to another member is not counted. Neither is a message that may have moved unseen, because the member stalled.
+ * that moved to another member is not counted. Neither is a message that may have moved unseen, because the member stalled,
+ * or that may have been trimmed by then.
  */
 public final class InFlightBound implements Checker {
     @Override
@@ -25,30 +31,60 @@ public final class InFlightBound implements Checker {
     @Override
     public List<Finding> check(CheckerInput input) {
         List<Finding> findings = new ArrayList<>();
-        input.subscriptions().byStateKey().values().forEach(subscriptions -> {
-            Set<Long> moved = movedIn(subscriptions);
-            long first = firstKept(input, subscriptions.get(0).plan().channel());
-            subscriptions.forEach(subscription -> checkSubscription(subscription, moved, first, input, findings));
-        });
+        Map<Subscription, Set<Long>> moved = movedFrom(input.subscriptions());
+        Map<String, LongUnaryOperator> keptUntil = new HashMap<>();
+        for (Subscription subscription : input.subscriptions().all()) {
+            checkSubscription(
+                    subscription,
+                    moved.getOrDefault(subscription, Set.of()),
+                    keptUntil.computeIfAbsent(subscription.plan().channel(), channel -> keptUntil(channel, input)),
+                    input,
+                    findings);
+        }
         return findings;
     }
 
-    private static Set<Long> movedIn(List<Subscription> subscriptions) {
-        Set<Long> moved = new HashSet<>();
-        if (subscriptions.get(0).plan().isGroup()) {
-            subscriptions.forEach(subscription -> subscription.deliveries().stream()
+    /** The sequences that may have moved away from each member of a queue group, also while that member was leaving. */
+    private static Map<Subscription, Set<Long>> movedFrom(Subscriptions subscriptions) {
+        Map<Subscription, Set<Long>> moved = new HashMap<>();
+        for (List<Subscription> members : subscriptions.byStateKey().values()) {
+            List<Long> redelivered = members.stream()
+                    .filter(member -> member.plan().isGroup())
+                    .flatMap(member -> member.deliveries().stream())
                     .filter(Event::flagged)
-                    .forEach(event -> moved.add(event.sequence())));
+                    .map(Event::sequence)
+                    .toList();
+            Stream.concat(members.stream(), subscriptions.possiblePredecessorsOf(members.get(0)).stream())
+                    .forEach(member -> moved.computeIfAbsent(member, any -> new HashSet<>())
+                            .addAll(redelivered));
         }
         return moved;
     }
 
-    /** Trimmed messages can no longer be acknowledged, and do not count against the window. */
-    private static long firstKept(CheckerInput input, String channel) {
-        return input.stores().stream()
+    /**
+     * Maps a sequence to the time until which its message was certainly stored. With a limit of 2000 messages, message 1 stays until message
+     * 2001 is published. With a limit of bytes or age, only the messages that are stored at the end count.
+     */
+    private static LongUnaryOperator keptUntil(String channel, CheckerInput input) {
+        long firstKept = input.stores().stream()
                 .mapToLong(store -> store.channel(channel).first())
                 .max()
-                .orElse(Long.MAX_VALUE); // unknown, so nothing is reported
+                .orElse(Long.MAX_VALUE);
+        Limits limits = input.limits();
+        Map<Long, Long> displacedNanos = new HashMap<>();
+        if (limits.bytesMaxOf(channel).isEmpty()
+                && limits.ageMaxOf(channel).isEmpty()
+                && input.stores().stream()
+                        .anyMatch(store -> store.channel(channel).count() == limits.messagesMax())) {
+            input.history()
+                    .select(event ->
+                            event.action() == Action.DELIVER && event.channel().equals(channel))
+                    .forEach(event -> displacedNanos.putIfAbsent(
+                            event.sequence() - limits.messagesMax(),
+                            input.publishes().invokedNanosOf(event)));
+        }
+        return sequence ->
+                sequence >= firstKept ? Long.MAX_VALUE : displacedNanos.getOrDefault(sequence, Long.MIN_VALUE);
     }
 
     private static boolean mayHaveMovedInStall(Event delivery, Event now, Subscription member, CheckerInput input) {
@@ -58,20 +94,24 @@ public final class InFlightBound implements Checker {
     }
 
     private void checkSubscription(
-            Subscription subscription, Set<Long> moved, long firstKept, CheckerInput input, List<Finding> findings) {
+            Subscription subscription,
+            Set<Long> moved,
+            LongUnaryOperator keptUntil,
+            CheckerInput input,
+            List<Finding> findings) {
         Map<Long, Event> pending = new LinkedHashMap<>();
         for (Event event : subscription.traffic()) {
             if (event.action() == Action.ACK) {
                 pending.remove(event.sequence());
             } else if (event.action() == Action.DELIVER
                     && !event.flagged()
-                    && event.sequence() >= firstKept
                     && !moved.contains(event.sequence())
                     && !subscription.plan().refuses(event.sequence())) { // these become dead letters eventually
                 if (subscription.plan().isGroup()) {
                     pending.values().removeIf(older -> mayHaveMovedInStall(older, event, subscription, input));
                 }
                 pending.put(event.sequence(), event);
+                pending.keySet().removeIf(sequence -> keptUntil.applyAsLong(sequence) <= event.nanos());
                 if (pending.size() > subscription.plan().maxInFlight()) {
                     findings.add(new Finding(
                             name(),

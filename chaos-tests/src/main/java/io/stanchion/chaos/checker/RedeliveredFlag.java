@@ -12,8 +12,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * A repeated delivery to the same durable, group or subscription has the redelivered flag, and new messages arrive in
@@ -33,18 +36,17 @@ public final class RedeliveredFlag implements Checker {
     @Override
     public List<Finding> check(CheckerInput input) {
         List<Finding> findings = new ArrayList<>();
-        input.subscriptions().byStateKey().values().forEach(subscriptions -> checkRepeats(subscriptions, findings));
-        long firstFaultNanos = input.history()
+        input.subscriptions().sharingFirstDeliveries().forEach(subscriptions -> checkRepeats(subscriptions, findings));
+        NavigableSet<Long> faults = input.history()
                 .select(event ->
                         event.action() == Action.FAULT || event.action() == Action.SAMPLE) // taken before a fault
-                .mapToLong(Event::nanos)
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
+                .map(Event::nanos)
+                .collect(Collectors.toCollection(TreeSet::new));
         input.subscriptions().all().forEach(subscription -> {
             checkRising(subscription, findings);
-            checkCounts(subscription, firstFaultNanos, input.stalls(), findings);
+            checkCounts(subscription, faults, input.stalls(), findings);
         });
-        checkFirstFlags(input, firstFaultNanos, findings);
+        checkFirstFlags(input, faults.isEmpty() ? Long.MAX_VALUE : faults.first(), findings);
         if (input.guarantee().keepsMajority()) {
             checkAcknowledged(input, findings);
         }
@@ -99,6 +101,9 @@ public final class RedeliveredFlag implements Checker {
                         !subscriptions.get(0).plan().isShared()) // a client may give up a pull too early
                 .forEach(subscriptions -> {
                     Set<Long> seen = new HashSet<>();
+                    input.subscriptions()
+                            .possiblePredecessorsOf(subscriptions.get(0))
+                            .forEach(earlier -> earlier.deliveries().forEach(event -> seen.add(event.sequence())));
                     Set<Event> recalled = recalledDeliveries(subscriptions);
                     subscriptions.stream()
                             .flatMap(subscription -> subscription.deliveries().stream())
@@ -107,8 +112,9 @@ public final class RedeliveredFlag implements Checker {
                             .sorted(Comparator.comparingLong(Event::nanos))
                             .filter(event -> seen.add(event.sequence()) && event.flagged() && !recalled.contains(event))
                             .filter(event -> !hasOvertakenFirstDelivery(event, subscriptions, input))
-                            .filter(event -> subscriptions.stream()
-                                    .noneMatch(member -> mayHaveExpiredUnsent(event, member, input)))
+                            .filter(event -> !haveDeliveriesLagged(event, subscriptions, input)
+                                    || subscriptions.stream()
+                                            .noneMatch(member -> mayHaveExpiredUnsent(event, member, input)))
                             .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
                             .forEach(event -> findings.add(new Finding(
                                     name(),
@@ -160,6 +166,18 @@ public final class RedeliveredFlag implements Checker {
                         .isPresent();
     }
 
+    /** A member that gets nothing for an ack wait may just be idle. A leader that lags also delays other messages, here by half an ack wait. */
+    private static boolean haveDeliveriesLagged(Event flagged, List<Subscription> members, CheckerInput input) {
+        long publishedNanos = input.publishes().invokedNanosOf(flagged);
+        long lagNanosMin = members.get(0).ackWaitNanos() / 2;
+        return members.stream()
+                .flatMap(member -> member.deliveries().stream())
+                .filter(other -> !other.flagged())
+                .anyMatch(other -> Math.min(other.nanos(), flagged.nanos())
+                                - Math.max(input.publishes().invokedNanosOf(other), publishedNanos)
+                        >= lagNanosMin);
+    }
+
     /** A new leader flags what its predecessor may have sent. And an ack wait may pass while a subscriber cannot read the first delivery. */
     private static boolean isFlaggedByStall(Event delivery, Subscription subscription, CheckerInput input) {
         long from = input.publishes().invokedNanosOf(delivery);
@@ -199,20 +217,27 @@ public final class RedeliveredFlag implements Checker {
         return Long.parseLong(delivery.note().substring(Event.COUNT.length()));
     }
 
-    /** The count rises with each delivery. A new leader repeats a count that the old leader had not reported yet. */
-    private void checkCounts(Subscription subscription, long firstFaultNanos, Stalls stalls, List<Finding> findings) {
+    /**
+     * The count rises with each delivery. A new leader repeats a count that the old leader had not reported yet. The history has no elections, so
+     * one repeat is allowed at any time after the first fault. Three equal counts in a row need a fault between them.
+     */
+    private void checkCounts(
+            Subscription subscription, NavigableSet<Long> faults, Stalls stalls, List<Finding> findings) {
         Map<Long, Event> previous = new HashMap<>();
+        Map<Long, Event> beforePrevious = new HashMap<>();
         for (Event event : subscription.deliveries()) {
             if (!event.note().startsWith(Event.COUNT)) {
                 continue;
             }
             long count = countOf(event);
             Event before = previous.put(event.sequence(), event);
+            Event earlier = before == null ? null : beforePrevious.put(event.sequence(), before);
+            long since = earlier != null && countOf(earlier) == count ? earlier.nanos() : Long.MIN_VALUE;
             boolean rises = before == null
                     || count > countOf(before)
                     || (count == countOf(before)
                             && count > 0
-                            && (event.nanos() > firstFaultNanos
+                            && (!faults.subSet(since, event.nanos()).isEmpty()
                                     || stalls.mayHaveCausedElection(before.nanos(), event.nanos())));
             if (count > 0 != event.flagged() || !rises) {
                 findings.add(new Finding(

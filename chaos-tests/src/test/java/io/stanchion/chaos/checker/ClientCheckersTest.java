@@ -502,7 +502,11 @@ class ClientCheckersTest {
 
         checkerInputFixture.events.add(CheckerInputFixture.delivery(24, "crew#2", 10, 10, false));
         checkerInputFixture.events.add(CheckerInputFixture.event(25, Phase.INVOKE, Action.CLOSE, 2001, "crew#2"));
-        subscribe(26, "crew#3", crew);
+        subscribe(
+                26,
+                "crew#3",
+                new SubscriberPlan(
+                        "crew", CheckerInputFixture.CHANNEL, "", "crew", SubscriberPlan.Start.LAST, 16, 2, 0));
         checkerInputFixture.events.add(CheckerInputFixture.delivery(27, "crew#3", 10, 10, false));
         assertThat(checkerInputFixture.checkedBy(new SkippedDeliveries())).isEmpty();
         assertThat(checkerInputFixture.checkedBy(new RedeliveredFlag())).isEmpty();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** The subscriptions in a history, with their deliveries. All pulls from the shared queue group count as one member, whose acks are left out. */
 public final class Subscriptions {
@@ -203,6 +204,23 @@ public final class Subscriptions {
                 .filter(other -> other.stateKey.startsWith(incarnations))
                 .toList();
         return earlier.stream().anyMatch(other -> other.endConfirmedNanos > first.asked.nanos()) ? earlier : List.of();
+    }
+
+    /**
+     * The subscriptions among which each message is new at most once. A non-durable group that starts with new messages gets no old message,
+     * whether or not the group has ended in between.
+     */
+    public Collection<List<Subscription>> sharingFirstDeliveries() {
+        return byParty.values().stream()
+                .collect(Collectors.groupingBy(
+                        one -> one.plan.isGroup()
+                                        && !one.plan.isDurable()
+                                        && one.plan.start() == SubscriberPlan.Start.NEW
+                                ? groupNameOf(one.plan)
+                                : one.stateKey,
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values();
     }
 
     /** The subscriptions that share a position, in the order of their start. */

@@ -12,6 +12,7 @@ import io.stanchion.chaos.history.Phase;
 import io.stanchion.chaos.nemesis.model.Guarantee;
 import io.stanchion.chaos.workload.ClientPlan;
 import io.stanchion.chaos.workload.jetstream.ConsumerPlan;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,41 @@ class JetStreamCheckersTest {
         round.events.add(Event.now(process, Phase.INFO, Action.STREAM_DELIVER, 0)
                 .on(LOG, ConsumerPlan.PINNED.name())
                 .withNote(pin));
+    }
+
+    @Test
+    void shouldLetEveryCompareAndSetLoseButOnlyToAnotherRevision() {
+        HistoryFixture losing = new HistoryFixture();
+        losing.put(1, 2, 1, 1);
+        losing.write(3, 4, 2, 0, Phase.FAIL, 1);
+        assertThat(losing.checkedBy(new Progress())).noneMatch(finding -> finding.contains("KV_UPDATE"));
+        assertThat(losing.checkedBy(new Linearizability())).isEmpty();
+
+        losing.write(5, 6, 3, 1, Phase.FAIL, 1);
+        assertThat(losing.checkedBy(new Linearizability()))
+                .singleElement()
+                .asString()
+                .contains("although it expected the current revision");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KV_GET", "FAST_BATCH"})
+    void shouldAllowUnknownOutcomesButNotForAllRequestsOfAKind(Action kind) {
+        round.events.removeIf(event -> event.action() == kind);
+        for (int i = 0; i < 20; i++) {
+            round.request(8, 9, kind, UnaryOperator.identity(), Phase.INFO, UnaryOperator.identity());
+        }
+        Checker checker = kind == Action.KV_GET ? new Progress() : new Batches();
+        assertThat(round.checkedBy(checker)).containsExactly("no " + kind + " was carried out");
+
+        round.request(
+                9,
+                10,
+                kind,
+                UnaryOperator.identity(),
+                Phase.OK,
+                event -> event.atSequence(0).withNote("0"));
+        assertThat(round.checkedBy(checker)).isEmpty();
     }
 
     @Test
