@@ -1,7 +1,6 @@
 package io.stanchion.node.server;
 
 import io.stanchion.gateway.net.NatsServer;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -89,7 +88,6 @@ final class GracefulShutdown {
     }
 
     private void awaitDrained(DrainDeadline drainDeadline, boolean anyElsewhere) throws InterruptedException {
-        CountDownLatch never = new CountDownLatch(1);
         long begin = drainDeadline.nowNanos();
         long led = begin;
         long busy = begin;
@@ -112,7 +110,7 @@ final class GracefulShutdown {
                         bufferedBytes.getAsLong());
                 return;
             }
-            var unused = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 

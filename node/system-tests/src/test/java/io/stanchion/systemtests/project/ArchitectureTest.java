@@ -32,6 +32,8 @@ import io.stanchion.thread.Threads;
 import java.security.Security;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -341,6 +343,34 @@ class ArchitectureTest {
                     access -> CREATES_THREADS
                             .matcher(access.getTarget().getFullName())
                             .lookingAt()));
+
+    /** All clients share these threads. The writer of the store parks a thread of its own to gather a batch, and is woken when apply needs it. */
+    @ArchTest
+    static final ArchRule gatewayApplyAndDeliveryNeverSleep = noClasses()
+            .that()
+            .resideInAnyPackage("io.stanchion.gateway..", "io.stanchion.raftsm..", "io.stanchion.node.delivery..")
+            .and()
+            .doNotHaveSimpleName("StoreWriter")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe("it sleeps", ArchitectureTest::isSleep))
+            .because("a sleep delays every client of that thread; schedule a task instead");
+
+    /** Waiting for a latch or a monitor that its class never signals is a sleep, too. */
+    private static boolean isSleep(JavaAccess<?> access) {
+        String name = access.getName();
+        JavaClass owner = access.getTargetOwner();
+        return name.matches("sleep(Uninterruptibly)?")
+                || (owner.isEquivalentTo(LockSupport.class) && name.startsWith("park"))
+                || (owner.isEquivalentTo(CountDownLatch.class)
+                        && name.equals("await")
+                        && neverCalls(access.getOriginOwner(), "countDown"))
+                || ((name.equals("wait") || name.equals("timedWait")) && neverCalls(access.getOriginOwner(), "notify"));
+    }
+
+    private static boolean neverCalls(JavaClass caller, String prefix) {
+        return caller.getAccessesFromSelf().stream()
+                .noneMatch(access -> access.getName().startsWith(prefix));
+    }
 
     @ArchTest
     static final ArchRule log4jIsConfined = onlyIn("org.apache.logging..", "io.stanchion.node.cli..");

@@ -23,7 +23,7 @@ class TidyTest {
 
     private static final List<Rule> RULES = List.of(
             new Rule("FIX" + "ME", ".*", "finish it, or file an issue and write TODO with its number"),
-            new Rule("Thread\\." + "sleep\\(", ".*", "await a condition with a deadline (Awaitility in tests)"),
+            new Rule("Thread\\." + "sleep\\(", ".*/src/test/.*", "await a condition with a deadline"),
             new Rule(
                     "System\\." + "(out|err)\\.",
                     "(?!chaos-tests/).*",
