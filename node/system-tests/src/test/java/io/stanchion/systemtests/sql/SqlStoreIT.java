@@ -63,7 +63,8 @@ class SqlStoreIT {
             restart(cluster, session);
             publish(session, "orders", "d");
 
-            received.awaitTextsOnceOrMore("a", "b", "c", "d");
+            // After a crash, an SQL store may repeat its last deliveries without the flag.
+            await().untilAsserted(() -> assertThat(received.textsBySequence()).containsExactly("a", "b", "c", "d"));
             assertThat(tables.messages("orders")).containsExactly("1a", "2b", "3c", "4d");
         }
     }

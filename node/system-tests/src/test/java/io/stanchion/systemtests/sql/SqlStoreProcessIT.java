@@ -152,7 +152,8 @@ class SqlStoreProcessIT {
                 && nats.getServerInfo().getPort() == firstPort + 1);
         publish(session, "orders", "b");
 
-        received.awaitTextsOnceOrMore("a", "b");
+        // After a crash, an SQL store may repeat its last deliveries without the flag.
+        await().untilAsserted(() -> assertThat(received.textsBySequence()).containsExactly("a", "b"));
         assertThat(tables.messages("orders")).containsExactly("1a", "2b");
         assertThat(start(file(tables, 0, ""), "in use by another server").awaitExit(1, TIMEOUT))
                 .doesNotContain(TestDatabase.PASSWORD);

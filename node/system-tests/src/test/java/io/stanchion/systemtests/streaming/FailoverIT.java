@@ -93,13 +93,14 @@ class FailoverIT {
                 "moving",
                 ClusterTestBase.options().deliverAllAvailable().ackWait(Duration.ofSeconds(1)));
         ClusterTestBase.publish(session, "moving", "1");
-        await().until(() -> received.texts().contains("1")); // may be redelivered after a second
+        received.awaitTextsOnceOrMore("1"); // may be redelivered after a second
 
         follower.stopAbruptly();
         StanClients.awaitReconnect(session, follower);
 
         ClusterTestBase.publish(session, "moving", "2", "3");
-        await().until(() -> received.texts().containsAll(List.of("1", "2", "3")));
+        await().untilAsserted(
+                        () -> assertThat(received.textsWithoutRedeliveries()).containsExactlyInAnyOrder("1", "2", "3"));
     }
 
     @Test
