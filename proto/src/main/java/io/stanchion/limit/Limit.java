@@ -36,18 +36,21 @@ public enum Limit {
     LINK_INTEREST_TIME(Action.PAUSES),
     LINK_REQUESTS(Action.REFUSES),
     LINK_REFUSALS(Action.DROPS),
+    LINK_MESSAGE_SIZE(Action.DROPS),
     DISCOVERED_SERVERS(Action.REFUSES),
     PEER_CONNECTIONS(Action.CLOSES),
 
     // The log and the store
     LOG_QUEUE(Action.PAUSES),
     LOG_OVERLOAD(Action.REFUSES),
+    LEADER_WAIT(Action.REFUSES),
     APPLY_TIME(Action.PAUSES),
     APPLY_WORK(Action.REFUSES),
     UNAPPLIED_ENTRIES(Action.PAUSES),
     DISK_FREE_MIN(Action.REFUSES),
     MAX_MEMORY(Action.REFUSES),
-    PENDING_MEMORY(Action.DROPS),
+    PENDING_MEMORY(Action.PAUSES),
+    SCATTERED_ACKS(Action.DROPS),
     UNCOMMITTED_ACKS(Action.DROPS),
 
     // NATS Streaming

@@ -3,6 +3,8 @@ package io.stanchion.limit;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,15 @@ public final class LimitCounters {
 
     public long count(Limit limit) {
         return counts.get(limit.ordinal());
+    }
+
+    /** The limits that have acted, with their counts. */
+    @Override
+    public String toString() {
+        return Stream.of(Limit.values())
+                .filter(limit -> count(limit) > 0)
+                .map(limit -> limit.label() + "=" + count(limit))
+                .collect(Collectors.joining(" ", "{", "}"));
     }
 
     /** A pause loses nothing, and is normal at full load. So it is no warning. */

@@ -28,6 +28,7 @@ public final class HeaderBlock {
 
     private static final String VERSION = "NATS/1.0";
     private static final String CRLF = "\r\n";
+    private static final int USUAL_ADDED_BYTES = 160;
 
     private final String block;
 
@@ -142,10 +143,19 @@ public final class HeaderBlock {
      * that receivers trust because only a server sets it.
      */
     public HeaderBlock withoutAnySpellingOf(String name) {
-        String head = name + ":";
-        Predicate<String> isKept = line -> line.length() < head.length()
-                || line.lines().noneMatch(part -> part.regionMatches(true, 0, head, 0, head.length()));
-        return block.isEmpty() ? this : edit(isKept.test(firstLine()) ? firstLine() : VERSION, isKept, List.of());
+        Predicate<String> isKept = text -> !hasAnySpelling(text, name);
+        return isKept.test(block) ? this : edit(isKept.test(firstLine()) ? firstLine() : VERSION, isKept, List.of());
+    }
+
+    private static boolean hasAnySpelling(String text, String name) {
+        for (int colon = text.indexOf(':', name.length()); colon >= 0; colon = text.indexOf(':', colon + 1)) {
+            int start = colon - name.length();
+            char before = start == 0 ? '\n' : text.charAt(start - 1);
+            if ((before == '\r' || before == '\n') && text.regionMatches(true, start, name, 0, name.length())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public HeaderBlock with(String line) {
@@ -156,7 +166,7 @@ public final class HeaderBlock {
     public HeaderBlock with(List<String> lines) {
         int end = block.length() - CRLF.length();
         return block.startsWith(VERSION) && block.indexOf(CRLF + CRLF) == end - CRLF.length()
-                ? finish(new StringBuilder(block.substring(0, end)), lines)
+                ? finish(newBuilder().append(block.substring(0, end)), lines)
                 : edit(firstLine(), line -> true, lines);
     }
 
@@ -170,13 +180,17 @@ public final class HeaderBlock {
     }
 
     private HeaderBlock edit(String firstLine, Predicate<String> isKept, List<String> added) {
-        StringBuilder result = new StringBuilder(firstLine).append(CRLF);
+        StringBuilder result = newBuilder().append(firstLine).append(CRLF);
         forEachLine(line -> {
             if (isKept.test(line)) {
                 result.append(line).append(CRLF);
             }
         });
         return finish(result, added);
+    }
+
+    private StringBuilder newBuilder() {
+        return new StringBuilder(block.length() + USUAL_ADDED_BYTES);
     }
 
     /** A block with neither a status nor a header is empty. */

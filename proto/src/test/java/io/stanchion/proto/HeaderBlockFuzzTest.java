@@ -52,7 +52,11 @@ class HeaderBlockFuzzTest extends FuzzTarget {
         } else {
             assertEdited(block.without("Id:"), lines.stream().filter(line -> !line.startsWith("Id:")));
         }
-        assertEdited(block.withoutAnySpellingOf("Id"), lines.stream().filter(HAS_ANY_SPELLING.negate()));
+        if (HAS_ANY_SPELLING.test(block.toString())) {
+            assertEdited(block.withoutAnySpellingOf("Id"), lines.stream().filter(HAS_ANY_SPELLING.negate()));
+        } else {
+            assertThat(block.withoutAnySpellingOf("Id").toByteArray()).isEqualTo(input);
+        }
         assertThat(HAS_ANY_SPELLING).rejects(block.withoutAnySpellingOf("Id").toString());
         assertEdited(block.with("Id: new"), Stream.concat(lines.stream(), Stream.of("Id: new")));
         assertEdited(block.withOnly(List.of("Id: new")), Stream.of("Id: new"));

@@ -21,6 +21,7 @@ import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.gateway.wire.NatsParser;
 import io.stanchion.gateway.wire.NatsSink;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.limit.Limit;
 import java.math.BigDecimal;
 import java.security.cert.CertificateException;
 import java.time.Instant;
@@ -178,10 +179,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     /** Any thread: aborts the connection, because the node is short of buffer memory. */
     @Override
     public void releaseMemory() {
-        long held = heldBytes();
-        if (drop(CloseReason.SLOW_CONSUMER_NODE_MEMORY)) {
-            log.warn("{} - disconnected, because this node is short of memory: {} bytes were in use", name, held);
-        }
+        drop(CloseReason.SLOW_CONSUMER_NODE_MEMORY);
     }
 
     /** Any thread. */
@@ -275,7 +273,12 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     /** Yields the event loop to other clients for a few milliseconds, even while the input of a closed connection is being discarded. */
     void pauseBriefly() {
+        onPaused(Limit.WEBSOCKET_INFLATION);
         readThrottle.pauseBriefly();
+    }
+
+    void onPaused(Limit limit) {
+        gateway.limitCounters().record(limit, "{} - reading is paused", name);
     }
 
     /** Stops reading until {@link #resume}, while the login is checked, or the first publish or a large message waits. */
@@ -580,13 +583,11 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         }
     }
 
-    /** Any thread: aborts the connection of a slow consumer and discards its pending output. Returns false if already requested. */
-    private boolean drop(CloseReason reason) {
-        boolean isFirst = dropped.compareAndSet(false, true);
-        if (isFirst) {
+    /** Any thread: aborts the connection of a slow consumer and discards its pending output. */
+    private void drop(CloseReason reason) {
+        if (dropped.compareAndSet(false, true)) {
             loopContext.tryExecute(() -> abort(reason));
         }
-        return isFirst;
     }
 
     private void abort(CloseReason reason) {
@@ -631,6 +632,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         }
         closed = true;
         log.debug("{} - Client connection closed: {}", name, reason.text());
+        reason.recordLimit(gateway.limitCounters(), name);
         input.stop();
         largeInput.close();
         readThrottle.job().stopWaiting();

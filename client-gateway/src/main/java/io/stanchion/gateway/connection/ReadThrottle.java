@@ -59,6 +59,7 @@ final class ReadThrottle {
         this.loopContext = loopContext;
         this.gateway = gateway;
         this.job = new ResumableJob(loopContext.beforeLogin().input(), Backpressure.Policy.CLIENT, this::onTurn);
+        job.reportPausesTo(connection::onPaused);
         this.decoding = InboundTimeSliceHandler.takeOver(socket, this::onDecodingChanged);
     }
 

@@ -56,7 +56,8 @@ final class ResponsePermits {
     void allow(Subject reply, int answersMax, long millis) {
         long now = nanoTime.getAsLong();
         open.removeOldestWhile(answer -> answer.isExpired(now));
-        open.put(reply, new AllowedReply(answersMax, now + TimeUnit.MILLISECONDS.toNanos(millis), millis < 0));
+        open.putReportingEviction(
+                reply, new AllowedReply(answersMax, now + TimeUnit.MILLISECONDS.toNanos(millis), millis < 0));
     }
 
     /** Counts one reply. Returns false if the client may not reply to this subject. */

@@ -18,6 +18,7 @@ import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,6 +98,11 @@ final class SubscriptionTable implements SubscriptionOwner {
         }
         if (bySid.size() >= subscriptionsMax()
                 || (group != null && !authorizer.account().hasRoomInImports(pattern, group))) {
+            authorizer
+                    .account()
+                    .router()
+                    .limitCounters()
+                    .record(Limit.MAX_SUBSCRIPTIONS, "{} - refused a subscription", connection);
             return TOO_MANY;
         }
         return null;

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
 
@@ -59,4 +60,7 @@ public interface MessageBus {
 
     /** The largest payload that can be sent, in bytes. */
     int payloadMaxBytes();
+
+    /** The counters of the node, for the limits of services on this bus. */
+    LimitCounters limitCounters();
 }

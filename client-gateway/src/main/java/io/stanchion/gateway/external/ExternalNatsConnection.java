@@ -20,6 +20,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -99,14 +100,14 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     public static ExternalNatsConnection connect(
             ExternalNatsConfig config, String name, Consumer<String> onClosed, MemoryPlan memory)
             throws IOException, InterruptedException {
-        ExternalNatsListener events = new ExternalNatsListener(name, onClosed);
+        ExternalNatsListener events = new ExternalNatsListener(name, onClosed, memory.limitCounters());
         Options options = options(config, events, config.isSecure());
         try {
             return new ExternalNatsConnection(Nats.connect(options), events, memory);
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             String problem = events.lastProblemOr(e.getMessage());
             if (!config.isSecure() && problem.contains(WANTS_TLS)) {
-                return connectSecured(config, new ExternalNatsListener(name, onClosed), memory);
+                return connectSecured(config, new ExternalNatsListener(name, onClosed, memory.limitCounters()), memory);
             }
             throw failed(config, problem, e);
         }
@@ -114,7 +115,7 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
 
     /** Checks that the certificates and credentials are usable, without connecting. */
     public static void checkFiles(ExternalNatsConfig config) throws IOException {
-        options(config, new ExternalNatsListener("check", reason -> {}), config.isSecure());
+        options(config, new ExternalNatsListener("check", reason -> {}, new LimitCounters()), config.isSecure());
     }
 
     /** For a server that requires TLS although none is configured. Uses the JVM's default trust store. */
@@ -249,6 +250,11 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     @Override
     public boolean isConnected() {
         return connection.getStatus() == Connection.Status.CONNECTED && !events.isDisconnected();
+    }
+
+    @Override
+    public LimitCounters limitCounters() {
+        return largeRequests.limitCounters();
     }
 
     @Override

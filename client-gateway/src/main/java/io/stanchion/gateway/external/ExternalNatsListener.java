@@ -6,6 +6,8 @@ import io.nats.client.Consumer;
 import io.nats.client.ErrorListener;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.security.tls.TlsErrors;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.limit.RateLimitedLogger;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -18,11 +20,11 @@ final class ExternalNatsListener implements ErrorListener {
     private static final Logger log = LoggerFactory.getLogger(ExternalNatsListener.class);
 
     private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
-    private static final RateLimitedLogger errors = new RateLimitedLogger(log::error);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
+    private final LimitCounters limitCounters;
     private final java.util.function.Consumer<String> onClosed;
 
     /** The last error that the server sent. */
@@ -34,9 +36,10 @@ final class ExternalNatsListener implements ErrorListener {
     private volatile boolean wasConnected;
     private volatile boolean away;
 
-    ExternalNatsListener(String name, java.util.function.Consumer<String> onClosed) {
+    ExternalNatsListener(String name, java.util.function.Consumer<String> onClosed, LimitCounters limitCounters) {
         this.name = name;
         this.onClosed = onClosed;
+        this.limitCounters = limitCounters;
     }
 
     /** The connection name, for monitoring. */
@@ -136,6 +139,9 @@ final class ExternalNatsListener implements ErrorListener {
 
     @Override
     public void slowConsumerDetected(Connection connection, Consumer consumer) {
-        errors.write("STREAM: requests come faster than they can be stored, connection \"{}\" has to drop some", name);
+        limitCounters.record(
+                Limit.EXTERNAL_INPUT,
+                "STREAM: requests come faster than they can be stored, connection \"{}\" has to drop some",
+                name);
     }
 }

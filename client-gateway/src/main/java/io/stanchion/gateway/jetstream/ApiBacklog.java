@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.limit.Limit;
 
 /**
  * The tasks of one user that wait for the threads {@code jetstream-api}. An event loop reads requests faster than these threads parse them. Without
@@ -17,6 +18,11 @@ record ApiBacklog(FairExecutor worker, Owner user) implements OutputBacklog {
     @Override
     public boolean isCongested() {
         return worker.waiting(user.account(), user) >= CONGESTED_TASKS;
+    }
+
+    @Override
+    public Limit limit() {
+        return Limit.API_BACKLOG;
     }
 
     /** Light clients never wait. If they are many, their requests are refused for lack of memory. */

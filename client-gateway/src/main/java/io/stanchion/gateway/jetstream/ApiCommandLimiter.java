@@ -3,6 +3,8 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.function.Consumer;
 
 /**
@@ -16,23 +18,35 @@ final class ApiCommandLimiter {
 
     private final FairQueue<Consumer<Runnable>> waiting =
             new FairQueue<>(new ConcurrencyLimits(TOTAL_MAX, TOTAL_MAX, PER_USER_MAX));
+    private final LimitCounters limitCounters;
+
+    ApiCommandLimiter(LimitCounters limitCounters) {
+        this.limitCounters = limitCounters;
+    }
 
     /** @param append runs now or later. It receives the task that frees its slot, which must run once */
     synchronized void add(Owner user, Consumer<Runnable> append) {
         waiting.add(user.account(), user, append);
-        startNext();
+        if (!tryStartNext()) {
+            limitCounters.record(
+                    Limit.API_COMMANDS,
+                    "a change of a stream or consumer waits account={} user={}",
+                    user.account(),
+                    user.user());
+        }
     }
 
     private synchronized void onEnded(FairQueue<?>.Turn turn) {
         turn.end(0);
-        startNext();
+        tryStartNext();
     }
 
     /** Appends with the lock held, which keeps the order. */
-    private void startNext() {
+    private boolean tryStartNext() {
         var turn = waiting.poll();
         if (turn != null) {
             turn.item().accept(() -> onEnded(turn));
         }
+        return turn != null;
     }
 }

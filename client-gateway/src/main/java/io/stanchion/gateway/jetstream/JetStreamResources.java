@@ -5,6 +5,7 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.MessageCounters;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
@@ -21,7 +22,7 @@ public final class JetStreamResources implements AutoCloseable {
     private final PublishBatchLimits batchLimits;
     private final FairExecutor worker;
     private final ClientMemoryQuota memory;
-    private final ApiCommandLimiter commands = new ApiCommandLimiter();
+    private final ApiCommandLimiter commands;
     private final Map<String, PublisherIds> publishers = new ConcurrentHashMap<>();
     private final MessageCounters traffic = new MessageCounters();
     private final AtomicInteger delayedAckBatches = new AtomicInteger();
@@ -38,7 +39,8 @@ public final class JetStreamResources implements AutoCloseable {
         this.batchLimits = batchLimits;
         this.plan = plan;
         this.worker = worker;
-        this.memory = ClientMemoryQuota.forQueuedItems(memoryBytes);
+        this.memory = ClientMemoryQuota.forQueuedItems(memoryBytes).reportingAs(Limit.JETSTREAM_MEMORY, plan);
+        this.commands = new ApiCommandLimiter(plan.limitCounters());
     }
 
     /** The tasks of a user run in order. The queue has no limit of its own, because each task holds a {@link #newCharge charge}. */

@@ -39,7 +39,8 @@ public final class JetStreamService implements AutoCloseable {
 
     /** The domain is read once, from the settings. */
     public JetStreamService(JetStreamContext context) {
-        FencedRefusalSender refusals = new FencedRefusalSender(context.log());
+        FencedRefusalSender refusals =
+                new FencedRefusalSender(context.log(), context.router().limitCounters());
         this.context = context;
         this.domain = context.settings().get().getDomain();
         this.pacer = new QueryPacer(context);

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.limit.Limit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,9 +111,18 @@ final class OpenBatches<B extends OpenBatches.Batch> {
         Key key = batch.key;
         Usage usage = users.computeIfAbsent(
                 key.owner, owner -> new Usage(context.resources().newCharge(owner)));
-        if (usage.open >= limits.openMax()
-                || usage.openByStream.getOrDefault(key.stream, 0) >= limits.openPerStreamMax()
-                || !tryCharge(batch, BATCH_BYTES)) {
+        boolean isFull = usage.open >= limits.openMax()
+                || usage.openByStream.getOrDefault(key.stream, 0) >= limits.openPerStreamMax();
+        if (isFull) {
+            context.router()
+                    .limitCounters()
+                    .record(
+                            Limit.OPEN_BATCHES,
+                            "refused a batch account={} user={}",
+                            context.account(),
+                            key.owner.user());
+        }
+        if (isFull || !tryCharge(batch, BATCH_BYTES)) {
             release(batch);
             return false;
         }

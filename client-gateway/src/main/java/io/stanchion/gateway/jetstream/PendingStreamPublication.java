@@ -139,7 +139,9 @@ class PendingStreamPublication implements StreamPublication, Runnable {
     @Override
     public void run() {
         StreamLog log = stream.context().log();
-        if (link == null || LinkRequestAdmission.admit(link, linkBytes(), log)) {
+        if (link == null
+                || LinkRequestAdmission.admit(
+                        link, linkBytes(), log, stream.context().memory().limitCounters())) {
             log.publish(this);
         } else {
             onRefused(LinkRequestAdmission.OVERLOADED);

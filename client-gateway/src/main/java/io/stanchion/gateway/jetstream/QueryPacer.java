@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.router.AnnouncedPath;
 import io.stanchion.gateway.core.router.NextHop;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import java.util.ArrayList;
@@ -157,10 +158,11 @@ final class QueryPacer implements OutputBacklog {
         }
 
         void submitInBurst() {
+            record(Limit.QUERY_BACKLOG, "queries wait, because many are open account={}");
             long deadline = context.router().nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
             Waiting waiting = new Waiting(null, onAnswered -> {
                 if (context.router().nanoTime() - deadline > 0) {
-                    responder.respond(UNAVAILABLE, onAnswered);
+                    responder.respond(onOverloaded(), onAnswered);
                 } else {
                     askWithoutObjectStorage(onAnswered);
                 }
@@ -182,7 +184,7 @@ final class QueryPacer implements OutputBacklog {
             } else if (tryAddOffloaded()) {
                 onAnswered.run(); // also starts the second queue
             } else {
-                responder.respond(UNAVAILABLE, onAnswered);
+                responder.respond(onOverloaded(), onAnswered);
             }
         }
 
@@ -204,7 +206,7 @@ final class QueryPacer implements OutputBacklog {
             synchronized (QueryPacer.this) {
                 offloaded.remove(waiting);
             }
-            endOffloaded(UNAVAILABLE, () -> {});
+            endOffloaded(onOverloaded(), () -> {});
         }
 
         /** The client gets the reply or the timeout, whichever comes first. */
@@ -222,6 +224,17 @@ final class QueryPacer implements OutputBacklog {
                 responder.respond(reply, onAnswered);
             }
         }
+    }
+
+    private LeaderReply onOverloaded() {
+        record(
+                Limit.QUERY_OVERLOAD,
+                "refused a query, because too many wait for the leader or for object storage account={}");
+        return UNAVAILABLE;
+    }
+
+    private void record(Limit limit, String format) {
+        context.router().limitCounters().record(limit, format, context.account());
     }
 
     private void startReady() {
@@ -275,6 +288,11 @@ final class QueryPacer implements OutputBacklog {
     @Override
     public synchronized boolean isCongested() {
         return queue.size(context.account()) >= CONGESTED_QUERIES;
+    }
+
+    @Override
+    public Limit limit() {
+        return Limit.QUERY_BACKLOG;
     }
 
     /** Light clients never wait. If they are many, their queries are refused for lack of memory. */

@@ -57,6 +57,7 @@ final class InboundInterest {
 
         void setWeight(RouterLink.Key key, int weight);
 
+        /** The account has used up its time, and the task continues later. */
         void schedule(Runnable task, long delayMillis);
 
         /** False if no other account would gain from a delay of this one. */

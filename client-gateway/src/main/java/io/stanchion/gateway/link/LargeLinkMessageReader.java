@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.link.LinkInput.Pause;
 import io.stanchion.gateway.wire.LargePayloadCollector;
+import io.stanchion.limit.Limit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +56,12 @@ final class LargeLinkMessageReader implements LargePayloadCollector, LargeMessag
     }
 
     private void skip() {
-        gateway.clientErrors()
-                .write(link + " - skipped a large message that has waited " + waitMaxMillis + " ms for memory;"
-                        + " find the slow subscriber of large messages, or raise STANCHION_HEAP");
+        gateway.limitCounters()
+                .record(
+                        Limit.LINK_MESSAGE_SIZE,
+                        "{} - skipped a large message that has waited {} ms for memory; find the slow subscriber of large messages, or raise STANCHION_HEAP",
+                        link,
+                        waitMaxMillis);
         messages.close();
         link.input().oversized.add(1);
         link.input().parser().skipPayload();

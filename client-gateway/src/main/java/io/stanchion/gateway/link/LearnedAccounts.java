@@ -4,9 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.limit.RateLimitedLogger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.stanchion.limit.Limit;
 
 /**
  * Creates the accounts in which other servers have interest. A server announces its interest only once, so this node must keep it in case
@@ -14,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * each link. Thread-safe.
  */
 public final class LearnedAccounts {
-    private static final Logger log = LoggerFactory.getLogger(LearnedAccounts.class);
 
     /** An empty account with the subscriptions of the node's own services. */
     private static final int ACCOUNT_BYTES = 8 << 10;
@@ -23,7 +20,6 @@ public final class LearnedAccounts {
 
     private static final ClientMemoryQuota.Owner OWNER = new ClientMemoryQuota.Owner("", "accounts of links", 0);
 
-    private final RateLimitedLogger refusals = new RateLimitedLogger(log::warn);
     private final Accounts accounts;
 
     /** A quarter of the memory for links: less than the share of an owner, because this memory is never released. */
@@ -45,15 +41,20 @@ public final class LearnedAccounts {
             return true;
         }
         if (name.length() > NAME_LENGTH_MAX) {
-            refusals.write(
-                    "ignoring the interest of another server in an account with a name of {} bytes", name.length());
+            accounts.limitCounters()
+                    .record(
+                            Limit.LINK_MEMORY,
+                            "ignoring the interest of another server in an account with a name of {} bytes",
+                            name.length());
             return false;
         }
         if (!tryCharge()) {
-            refusals.write(
-                    "ignoring the interest of another server in the account {}: other servers have named too many accounts"
-                            + " that are not used here; give this node a larger heap",
-                    text);
+            accounts.limitCounters()
+                    .record(
+                            Limit.LINK_MEMORY,
+                            "ignoring the interest of another server in the account {}: other servers have named too many accounts"
+                                    + " that are not used here; give this node a larger heap",
+                            text);
             return false;
         }
         accounts.named(text);

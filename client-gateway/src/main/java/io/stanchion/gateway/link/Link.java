@@ -23,6 +23,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.Login;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -430,13 +431,9 @@ public final class Link {
     }
 
     private void logEnd(CloseReason reason) {
-        String line = this + " - " + protocol.title() + " connection closed: " + reason.text();
-        if (reason.isSlowConsumer()) {
-            log.warn(
-                    "{}; the other server reads too slowly for max_pending, write_deadline or this node's memory",
-                    line);
-        } else if (wasEstablished()) {
-            log.info("{}", line);
+        reason.recordLimit(gateway.limitCounters(), this);
+        if (wasEstablished()) {
+            log.info("{} - {} connection closed: {}", this, protocol.title(), reason.text());
         }
     }
 
@@ -465,6 +462,10 @@ public final class Link {
 
     Collection<LinkAccountBinding> bindings() {
         return bindings.values();
+    }
+
+    LimitCounters limitCounters() {
+        return gateway.limitCounters();
     }
 
     LinkContext context() {

@@ -11,6 +11,7 @@ import io.stanchion.gateway.net.ReservedPort;
 import io.stanchion.gateway.net.TlsUpgrade;
 import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.limit.Limit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -122,9 +123,12 @@ public final class LinkAcceptor implements AutoCloseable {
         int bytes = LinkMemory.ofLink(hasTls) + ConnectionHeapCost.ofLogin(hasTls);
         return context.loginSlots().tryAcquire(network, bytes, () -> {
             context.gateway()
-                    .clientErrors()
-                    .write(remote.getHostString() + " - " + protocol.title() + " connection closed: too many links"
-                            + " have not logged in; STANCHION_HEAP limits their number");
+                    .limitCounters()
+                    .record(
+                            Limit.LINK_MEMORY,
+                            "{} - {} connection closed: too many links have not logged in; STANCHION_HEAP limits their number",
+                            remote.getHostString(),
+                            protocol.title());
             var unused = socket.close();
         });
     }

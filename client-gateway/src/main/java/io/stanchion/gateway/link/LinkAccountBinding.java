@@ -25,15 +25,13 @@ import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Joins a link to the router of one account, in both directions. The interest that the other server announces is charged to a leaf link, and to the
@@ -42,8 +40,6 @@ import org.slf4j.LoggerFactory;
  * <p>The link's event loop passes input in. Any thread may call the other methods.
  */
 public final class LinkAccountBinding {
-    private static final Logger log = LoggerFactory.getLogger(LinkAccountBinding.class);
-    private static final RateLimitedLogger overflows = new RateLimitedLogger(log::warn);
 
     /** An upper bound for the objects that join a link to one account. The cost of a leaf link includes its only binding. */
     private static final int BINDING_BYTES = 3 << 10;
@@ -168,16 +164,24 @@ public final class LinkAccountBinding {
 
         @Override
         public void schedule(Runnable task, long delayMillis) {
+            link.limitCounters()
+                    .record(
+                            Limit.LINK_INTEREST_TIME,
+                            "{} - the subscription changes of account {} are delayed",
+                            link,
+                            accountLink.account().name());
             var unused = link.schedule(task, delayMillis);
         }
 
         @Override
         public void onMemoryExceeded() {
-            overflows.write(
-                    "{} - the subscriptions of account {} exceed its share of the memory for links: further queue groups may get no messages"
-                            + " from this node, and further plain subscriptions draw all messages of the account; raise STANCHION_HEAP",
-                    link,
-                    accountLink.account().name());
+            link.limitCounters()
+                    .record(
+                            Limit.LINK_MEMORY,
+                            "{} - the subscriptions of account {} exceed its share of the memory for links: further queue groups may get no messages"
+                                    + " from this node, and further plain subscriptions draw all messages of the account; raise STANCHION_HEAP",
+                            link,
+                            accountLink.account().name());
         }
     }
 

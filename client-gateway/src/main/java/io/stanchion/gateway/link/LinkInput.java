@@ -19,21 +19,17 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkSink;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.gateway.wire.NatsLineEncoder;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads one link. Enforces the rules that all protocols share, answers PINGs, and passes everything else to the {@link LinkDialect}. Owned by the
  * link's event loop; any thread may read the counters.
  */
 final class LinkInput implements LinkSink {
-    private static final Logger log = LoggerFactory.getLogger(LinkInput.class);
-    private static final RateLimitedLogger overloads = new RateLimitedLogger(log::warn);
 
     /** The answers to more could fill the memory for output, for which nobody is charged yet. */
     private static final int HANDSHAKE_OPERATIONS_MAX = 64;
@@ -68,7 +64,6 @@ final class LinkInput implements LinkSink {
     private boolean hasReadConnect;
     private boolean hasReadInfo;
     private boolean hasNewTraffic;
-    private boolean hasLoggedOversized;
     private boolean hasEnded;
 
     /** Whether the last read has filled its buffer. The socket then has more input, which waits for the event loop and not for the network. */
@@ -111,16 +106,6 @@ final class LinkInput implements LinkSink {
         public void ping(Runnable onPong) {
             link.pings().pingNow(onPong);
         }
-
-        @Override
-        public void onDroppingStarted(Subject account, Subject sender) {
-            overloads.write(
-                    "{} - dropping messages of account {}{}, which arrive faster than this node delivers them and delay other accounts;"
-                            + " slow its publishers down, or carry the account over a leaf node connection",
-                    link,
-                    account,
-                    sender.equals(account) ? "" : " from its importer " + LinkIdentity.printable(sender.toString()));
-        }
     }
 
     LinkInput(Link link, Channel socket, LinkContext context, ConnectionLimits limits) {
@@ -136,6 +121,7 @@ final class LinkInput implements LinkSink {
                 link.loopContext().beforeLogin().input(),
                 link.protocol().namesAccount() ? Backpressure.Policy.SHARED_LINK : Backpressure.Policy.SERVER,
                 this::onTurn);
+        job.reportPausesTo(limit -> gateway.limitCounters().record(limit, "{} - reading is paused", link));
         this.shedder = new LoadShedder(new SharedLink(), gateway::nanoTime);
         this.decoding = InboundTimeSliceHandler.takeOver(socket, this::updateReading);
     }
@@ -376,6 +362,14 @@ final class LinkInput implements LinkSink {
         }
         hasNewTraffic = true;
         dropped.add(1);
+        gateway.limitCounters()
+                .record(
+                        Limit.LOAD_SHEDDING,
+                        "{} - dropping messages of account {}, sent by account {}, which arrive faster than this node delivers them and delay other accounts;"
+                                + " slow its publishers down, or carry the account over a leaf node connection",
+                        link,
+                        account,
+                        sender);
         return false;
     }
 
@@ -395,15 +389,13 @@ final class LinkInput implements LinkSink {
     public void onOversized(MessageFrame frame) {
         hasNewTraffic = true;
         oversized.add(1);
-        if (!hasLoggedOversized) {
-            hasLoggedOversized = true;
-            log.warn(
-                    "{} - skipped a message of {} bytes from the other server, because max_payload is {} here;"
-                            + " further ones are only counted",
-                    link,
-                    frame.contentLength(),
-                    payloadMaxBytes());
-        }
+        gateway.limitCounters()
+                .record(
+                        Limit.LINK_MESSAGE_SIZE,
+                        "{} - skipped a message of {} bytes from the other server, because max_payload is {} here",
+                        link,
+                        frame.contentLength(),
+                        payloadMaxBytes());
     }
 
     @Override

@@ -16,15 +16,12 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.LinkParser;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.link.wire.LinkWriter;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes to one link. Any thread may send; the link's event loop owns the writer and the buffer.
@@ -37,9 +34,6 @@ import org.slf4j.LoggerFactory;
  * link that all accounts share drops the messages of the one account instead.
  */
 final class LinkOutput {
-    private static final Logger log = LoggerFactory.getLogger(LinkOutput.class);
-
-    private static final RateLimitedLogger skipped = new RateLimitedLogger(log::warn);
 
     /** Divisors of {@code max_pending}. On a shared link, other accounts wait behind each window. */
     private static final int SHARED_WINDOW_PART = 64;
@@ -56,7 +50,6 @@ final class LinkOutput {
     private final OutboundBuffer outbound;
     private final LinkWriter writer;
     private final int lineMaxBytes;
-    private final AtomicBoolean hasLoggedOversized = new AtomicBoolean();
     private volatile boolean withHeaders;
     private volatile long payloadMaxBytes = Long.MAX_VALUE;
 
@@ -150,14 +143,13 @@ final class LinkOutput {
             return true;
         }
         oversized.incrementAndGet();
-        if (!hasLoggedOversized.getAndSet(true)) {
-            log.warn(
-                    "{} - skipped a message of {} bytes to the other server, because max_payload is {} there;"
-                            + " further ones are only counted",
-                    link,
-                    contentBytes,
-                    payloadMaxBytes);
-        }
+        link.limitCounters()
+                .record(
+                        Limit.LINK_MESSAGE_SIZE,
+                        "{} - skipped a message of {} bytes to the other server, because max_payload is {} there",
+                        link,
+                        contentBytes,
+                        payloadMaxBytes);
         return false;
     }
 
@@ -205,10 +197,12 @@ final class LinkOutput {
             return;
         }
         if (account != null && !window.hasRoom()) {
-            skipped.write(
-                    "{} - dropped a message of account {}, whose share of max_pending is used up; the other server reads too slowly",
-                    link,
-                    account);
+            link.limitCounters()
+                    .record(
+                            Limit.SEND_QUEUE,
+                            "{} - dropped a message of account {}, whose share of max_pending is used up; the other server reads too slowly",
+                            link,
+                            account);
             return;
         }
         int budgetBytes = QueuedDelivery.budgetBytes(message) + namesBytes(queues);
@@ -263,11 +257,13 @@ final class LinkOutput {
     private boolean checkLine(String what) {
         boolean fits = writer.length() <= lineMaxBytes;
         if (!fits) {
-            skipped.write(
-                    "{} - skipped {} whose line has {} bytes; use shorter names, or raise max_control_line on both sides",
-                    link,
-                    what,
-                    writer.length());
+            link.limitCounters()
+                    .record(
+                            Limit.LINK_MESSAGE_SIZE,
+                            "{} - skipped {} whose line has {} bytes; use shorter names, or raise max_control_line on both sides",
+                            link,
+                            what,
+                            writer.length());
         }
         return fits;
     }

@@ -80,8 +80,6 @@ final class LoadShedder {
         long roundTripNanos();
 
         void ping(Runnable onPong);
-
-        void onDroppingStarted(Subject account, Subject sender);
     }
 
     private static final class Tenant {
@@ -98,8 +96,7 @@ final class LoadShedder {
 
         Flow flowOf(Subject sender) {
             boolean hasRoom = flows.size() < FLOWS_MAX || sender.equals(account) || flows.containsKey(sender);
-            return flows.computeIfAbsent(
-                    hasRoom ? sender : RequestInfoHeader.UNKNOWN_ACCOUNT, key -> new Flow(this, key));
+            return flows.computeIfAbsent(hasRoom ? sender : RequestInfoHeader.UNKNOWN_ACCOUNT, key -> new Flow(this));
         }
 
         DoubleStream costsNanos() {
@@ -115,16 +112,14 @@ final class LoadShedder {
 
     private static final class Flow {
         final Tenant tenant;
-        final Subject sender;
 
         /** The time that the link has spent on these messages, with exponential decay. */
         double costNanos;
 
         boolean isDropped;
 
-        Flow(Tenant tenant, Subject sender) {
+        Flow(Tenant tenant) {
             this.tenant = tenant;
-            this.sender = sender;
         }
 
         void charge(long nanos) {
@@ -229,10 +224,7 @@ final class LoadShedder {
         costliest.hasDroppedFlows = true;
         double costlyNanos = costliest.costsNanos().max().orElse(0) / 2;
         for (Flow flow : costliest.flows.values()) {
-            if (!flow.isDropped && flow.costNanos >= costlyNanos) {
-                flow.isDropped = true;
-                source.onDroppingStarted(costliest.account, flow.sender);
-            }
+            flow.isDropped |= flow.costNanos >= costlyNanos;
         }
     }
 

@@ -31,6 +31,7 @@ import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.websocket.WebSocketUpgradeHandler;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.limit.Limit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -508,10 +509,14 @@ public final class NatsServer implements AutoCloseable {
         long network = socket.remoteAddress() instanceof InetSocketAddress remote
                 ? AddressLimitKey.of(remote.getAddress().getAddress())
                 : 0;
-        ConnectionSlots.Slot slot = state.slots().tryAcquire(network, web.port(), socket::close);
+        Runnable close = () -> {
+            state.limitCounters()
+                    .record(Limit.MAX_CONNECTIONS, "maximum connections exceeded by a websocket handshake");
+            var unused = socket.close();
+        };
+        ConnectionSlots.Slot slot = state.slots().tryAcquire(network, web.port(), close);
         if (slot == null) {
-            state.clientErrors().write("maximum connections exceeded by a websocket handshake");
-            socket.close();
+            close.run();
             return;
         }
         socket.closeFuture().addListener(closed -> slot.release());

@@ -9,20 +9,16 @@ import io.stanchion.gateway.connection.ClientPortSettings;
 import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.NatsLineEncoder;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Enforces {@code tls.connection_rate_limit}: refuses a client before its handshake has cost any CPU time. Thread-safe. */
 final class TlsRateLimiter {
-    private static final Logger log = LoggerFactory.getLogger(TlsRateLimiter.class);
     private static final String ERROR = "Connection throttling is active. Please try again later.";
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final GatewayContext gateway;
     private final ClientPortSettings port;
-    private final RateLimitedLogger refusals = new RateLimitedLogger(log::warn);
 
     // Guarded by this.
     private long windowStartNanos;
@@ -91,9 +87,11 @@ final class TlsRateLimiter {
 
         private void refuse(ChannelHandlerContext context) {
             isRefused = true;
-            refusals.write(
-                    "rejected a connection due to TLS rate limiting; tls.connection_rate_limit is {}",
-                    settings.connectionsPerSecondMax());
+            gateway.limitCounters()
+                    .record(
+                            Limit.TLS_CONNECTION_RATE,
+                            "rejected a connection due to TLS rate limiting; tls.connection_rate_limit is {}",
+                            settings.connectionsPerSecondMax());
             var unused = context.writeAndFlush(Unpooled.wrappedBuffer(NatsLineEncoder.error(ERROR)));
             unused = context.close();
         }

@@ -1,6 +1,8 @@
 package io.stanchion.gateway.service;
 
 import io.stanchion.gateway.core.LinkAsSender;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -24,6 +26,7 @@ public final class FencedRefusalSender {
     public static final long BYTES_MAX = MemoryPool.FENCED_REFUSALS.fixedBytes();
 
     private final ReplicatedLog log;
+    private final LimitCounters limitCounters;
 
     // Guarded by this.
     /** Has an entry for each epoch whose confirmation is in flight: the refusals that need the next confirmation. */
@@ -31,8 +34,9 @@ public final class FencedRefusalSender {
 
     private record Held(LinkAsSender link, int bytes, Runnable send) {}
 
-    public FencedRefusalSender(ReplicatedLog log) {
+    public FencedRefusalSender(ReplicatedLog log, LimitCounters limitCounters) {
         this.log = log;
+        this.limitCounters = limitCounters;
     }
 
     /**
@@ -50,6 +54,9 @@ public final class FencedRefusalSender {
     /** Returns the refusals to confirm now; null if there are none. */
     private synchronized @Nullable List<Held> hold(long epoch, Held refusal) {
         if (refusal.link.addRefusalBytes(refusal.bytes) > BYTES_MAX) {
+            limitCounters.record(
+                    Limit.LINK_REFUSALS,
+                    "dropped an error for a client behind a link, because too many wait for the log");
             refusal.link.addRefusalBytes(-refusal.bytes);
             return null;
         }

@@ -1,6 +1,8 @@
 package io.stanchion.gateway.service;
 
 import io.stanchion.gateway.core.LinkAsSender;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
 
@@ -20,7 +22,11 @@ public final class LinkRequestAdmission {
     private LinkRequestAdmission() {}
 
     /** Counts the request in any case; its answer must subtract it again, with {@link LinkAsSender#addPendingBytes}. */
-    public static boolean admit(LinkAsSender link, int bytes, ReplicatedLog log) {
-        return link.addPendingBytes(bytes) - bytes < BYTES_MAX || !log.isSaturated();
+    public static boolean admit(LinkAsSender link, int bytes, ReplicatedLog log, LimitCounters counters) {
+        boolean isAdmitted = link.addPendingBytes(bytes) - bytes < BYTES_MAX || !log.isSaturated();
+        if (!isAdmitted) {
+            counters.record(Limit.LINK_REQUESTS, "refused a request from a link, because the queue of the log is full");
+        }
+        return isAdmitted;
     }
 }

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.EvictionPolicy;
 import io.stanchion.gateway.core.memory.EvictionPolicy.Held;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayDeque;
@@ -20,8 +21,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps responses for clients that are reconnecting. A client library uses the same inbox after it has reconnected, to this node or
@@ -41,7 +40,6 @@ final class UndeliveredReplyBuffer {
     /** More than an inbox needs besides its subject, because this also limits the number of inboxes that are polled. */
     private static final int INBOX_BYTES = 600;
 
-    private static final Logger log = LoggerFactory.getLogger(UndeliveredReplyBuffer.class);
     private static final long POLL_MILLIS = 20;
 
     /** Each PubAck of JetStream has an inbox of its own, so a publisher that leaves may leave thousands. Those are polled less often. */
@@ -58,7 +56,6 @@ final class UndeliveredReplyBuffer {
     private final Map<Address, Inbox> inboxes = new LinkedHashMap<>();
     private long bytes;
     private boolean pollScheduled;
-    private boolean isDropLogged;
 
     private volatile boolean empty = true;
 
@@ -104,7 +101,12 @@ final class UndeliveredReplyBuffer {
             inbox.payloads.add(payload);
             charge(inbox, OVERHEAD_BYTES + payload.length);
             if (bytes > BYTES_MAX) {
-                logDrop();
+                bus.limitCounters()
+                        .record(
+                                Limit.PENDING_REPLIES,
+                                "responses are dropped: too many are waiting for reconnecting clients inboxes={} bytes={}",
+                                inboxes.size(),
+                                bytes);
                 evict();
             }
             empty = false;
@@ -133,16 +135,6 @@ final class UndeliveredReplyBuffer {
                 bytes -= inbox.bytes;
                 inboxes.remove(inbox.address);
             }
-        }
-    }
-
-    private void logDrop() {
-        if (!isDropLogged) {
-            isDropLogged = true;
-            log.warn(
-                    "responses are dropped: too many are waiting for reconnecting clients inboxes={} bytes={}",
-                    inboxes.size(),
-                    bytes);
         }
     }
 
@@ -177,7 +169,6 @@ final class UndeliveredReplyBuffer {
             }
             if (inboxes.isEmpty()) {
                 empty = true;
-                isDropLogged = false;
             } else {
                 schedulePoll();
             }

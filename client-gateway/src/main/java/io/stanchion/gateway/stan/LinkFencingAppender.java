@@ -5,6 +5,7 @@ import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import java.util.function.Consumer;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkFencingAppender {
     private final ReplicatedLog log;
+    private final LimitCounters limitCounters;
     private final FencedRefusalSender refusals;
 
-    LinkFencingAppender(ReplicatedLog log) {
+    LinkFencingAppender(ReplicatedLog log, LimitCounters limitCounters) {
         this.log = log;
-        this.refusals = new FencedRefusalSender(log);
+        this.limitCounters = limitCounters;
+        this.refusals = new FencedRefusalSender(log, limitCounters);
     }
 
     /** @param onReply not called if another node serves the caller's link by now */
@@ -47,7 +50,7 @@ final class LinkFencingAppender {
                 onReply.accept(reply);
             }
         };
-        if (LinkRequestAdmission.admit(link, bytes, log)) {
+        if (LinkRequestAdmission.admit(link, bytes, log, limitCounters)) {
             log.append(channel, command.toBuilder().setLinkEpoch(epoch).build(), onAnswer);
         } else {
             onAnswer.accept(ReplyProto.newBuilder()
@@ -63,7 +66,7 @@ final class LinkFencingAppender {
             return;
         }
         LinkPublication ofLink = new LinkPublication(publication, link, refusals);
-        if (LinkRequestAdmission.admit(link, ofLink.pendingBytes(), log)) {
+        if (LinkRequestAdmission.admit(link, ofLink.pendingBytes(), log, limitCounters)) {
             log.publish(ofLink);
         } else {
             ofLink.onRefused(LinkRequestAdmission.OVERLOADED);

@@ -14,7 +14,6 @@ public final class StanCounters extends MessageCounters {
     private final LongAdder streamDeadLetters = new LongAdder();
     private final LongAdder refusedDeadLetters = new LongAdder();
     private final LongAdder resentDeadLetters = new LongAdder();
-    private final LongAdder ignoredAcks = new LongAdder();
     private volatile boolean isOverlapping;
     private final AtomicReference<@Nullable LargeMessageMemory> deliveryMemory = new AtomicReference<>();
 
@@ -54,10 +53,6 @@ public final class StanCounters extends MessageCounters {
         return resentDeadLetters.sum();
     }
 
-    public void onAcksIgnored(long messages) {
-        ignoredAcks.add(messages);
-    }
-
     /** This node leads, and delivers large messages with this memory. */
     public void onTermBegun(LargeMessageMemory memory) {
         deliveryMemory.set(memory);
@@ -81,11 +76,6 @@ public final class StanCounters extends MessageCounters {
     /** Whether another server claims a channel that is configured for this partition. */
     public boolean isOverlapping() {
         return isOverlapping;
-    }
-
-    /** Acks that were not recorded for lack of memory. */
-    public long ignoredAcks() {
-        return ignoredAcks.sum();
     }
 
     /** Messages that became dead letters. */

@@ -68,7 +68,7 @@ public final class StanService implements AutoCloseable {
                 context.requests(), context.timers(), context.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
         this.replies = new ReplySender(bus, context.timers(), System::nanoTime);
         this.refusals = new RefusalLogger(subjects.account());
-        LinkFencingAppender requests = new LinkFencingAppender(context.log());
+        LinkFencingAppender requests = new LinkFencingAppender(context.log(), bus.limitCounters());
         this.connects = new StanConnectHandler(
                 subjects, owner, replies, context.log(), requests, livenessProbe, sessions, refusals);
         this.pings = new StanPingHandler(replies, requests, context.sessions());

@@ -24,6 +24,7 @@ import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.core.trace.TraceSampling;
 import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -239,7 +240,8 @@ class MessageTracingTest {
                 accounts.tracing(),
                 router::publishTraceEvent,
                 () -> new MemoryCharge(accounts.global().evictableMemory(), ClientMemoryQuota.Owner.of("A", "", 0)),
-                nanos::get);
+                nanos::get,
+                accounts.limitCounters());
         List<String> received = listen(router, "a", SubscriptionScope.CLUSTER);
 
         for (int i = 0; i < 200; i++) {
@@ -248,6 +250,7 @@ class MessageTracingTest {
         receive(tracer, TRACED + ONLY);
 
         assertThat(received).hasSize(200);
+        assertThat(accounts.limitCounters().count(Limit.TRACE_EVENTS)).isEqualTo(201 - events.size());
         assertThat(events.stream().mapToInt(String::length).sum()).isBetween(4_000_000, 4_030_000);
         events.clear();
         nanos.addAndGet(10_000_000);

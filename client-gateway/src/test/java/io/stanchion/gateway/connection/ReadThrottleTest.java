@@ -17,6 +17,7 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.testkit.Timeouts;
@@ -189,6 +190,7 @@ class ReadThrottleTest {
         passSeconds(ann, 5);
         assertThat(served).containsExactly("kept", "unread");
         assertThat(ann.isOpen()).isFalse();
+        assertThat(accounts.limitCounters().count(Limit.SEND_WINDOW)).isPositive();
     }
 
     private static void passSeconds(EmbeddedChannel socket, int seconds) {

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
+import io.stanchion.limit.Limit;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,8 @@ class ApiBacklogTest {
     /** Uses a new connection. */
     private void send(String user, Backpressure.Policy policy, int count) {
         PublishingClient sender = JetStreamFixture.user(user, ">", ">");
-        ResumableTaskQueue input = new ResumableTaskQueue(share, policy);
+        ResumableTaskQueue input =
+                new ResumableTaskQueue(share, policy).reportingPauses(js.router.limitCounters(), "tasks");
         for (int i = 0; i < count; i++) {
             input.execute(() -> js.send(sender, "$JS.API.STREAM.DELETE.S", INBOX, "", ""));
         }
@@ -46,6 +48,7 @@ class ApiBacklogTest {
 
         assertThat(js.service.requests()).isEqualTo(1_000);
         assertThat(js.answers).isEmpty();
+        assertThat(js.router.limitCounters().count(Limit.API_BACKLOG)).isOne();
     }
 
     @ParameterizedTest

@@ -3,12 +3,15 @@ package io.stanchion.gateway.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ApiCommandLimiterTest {
-    private final ApiCommandLimiter queue = new ApiCommandLimiter();
+    private final LimitCounters limitCounters = new LimitCounters();
+    private final ApiCommandLimiter queue = new ApiCommandLimiter(limitCounters);
     private final List<Owner> started = new ArrayList<>();
     private final List<Runnable> releases = new ArrayList<>();
     private int ended;
@@ -41,6 +44,7 @@ class ApiCommandLimiterTest {
             end(1);
         }
         assertThat(started).hasSize(2_000);
+        assertThat(limitCounters.count(Limit.API_COMMANDS)).isPositive();
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.RecordedLog;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -49,7 +50,8 @@ final class JetStreamFixture implements LeaderRpcClient {
             new MemoryCharge(
                     ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
                     ClientMemoryQuota.Owner.of("", "", 0)),
-            () -> routerNanos);
+            () -> routerNanos,
+            new LimitCounters());
     final JetStreamResources resources = new JetStreamResources(
             new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0),
             MemoryPlan.ofWholeHeap(),

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StreamRecordCursor;
@@ -123,6 +124,7 @@ class PublishBatchesTest {
                 .extracting(
                         commit -> StreamRecordCursor.count(commit.atomicBatch().getRecords()))
                 .containsExactly(1, 2);
+        assertThat(js.router.limitCounters().count(Limit.OPEN_BATCHES)).isPositive();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
@@ -119,6 +120,7 @@ class QueryPacerTest {
             assertThat(js.answers).hasSize(600 * burst);
         }
         assertThat(js.resources.takenBytes()).isZero();
+        assertThat(js.router.limitCounters().count(Limit.QUERY_BACKLOG)).isPositive();
     }
 
     @Test
@@ -131,6 +133,7 @@ class QueryPacerTest {
         assertThat(js.calls).hasSize(512);
         assertThat(js.answers).hasSize(600);
         assertThat(js.resources.takenBytes()).isZero();
+        assertThat(js.router.limitCounters().count(Limit.QUERY_OVERLOAD)).isPositive();
     }
 
     @Test

@@ -25,7 +25,6 @@ class LoadShedderTest {
     private final PriorityQueue<Input> queue = new PriorityQueue<>(Comparator.comparingLong(Input::queuedMillis));
     private final Map<Subject, Long> longestWaitMillis = new HashMap<>();
     private final List<Subject> dropped = new ArrayList<>();
-    private final List<Subject> reported = new ArrayList<>();
     private long nowMillis;
     private long roundTripMillis;
     private long transferMillis;
@@ -55,11 +54,6 @@ class LoadShedderTest {
             pings++;
             queue.add(new Input(nowMillis + roundTripMillis, onPong));
         }
-
-        @Override
-        public void onDroppingStarted(Subject account, Subject sender) {
-            reported.add(sender);
-        }
     }
 
     @ParameterizedTest
@@ -70,7 +64,6 @@ class LoadShedderTest {
         readAll();
 
         assertThat(dropped).containsOnly(HEAVY);
-        assertThat(reported).containsOnly(HEAVY);
         assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
     }
 

@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.ServiceFixture;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -101,6 +102,7 @@ class UndeliveredReplyBufferTest {
         assertThat(heard).hasSizeBetween(8_192, 12_000);
         assertThat(heard.stream().mapToLong(String::length).sum()).isLessThan(UndeliveredReplyBuffer.BYTES_MAX);
         assertThat(replies.areSent()).isTrue();
+        assertThat(router.limitCounters().count(Limit.PENDING_REPLIES)).isPositive();
     }
 
     @Test

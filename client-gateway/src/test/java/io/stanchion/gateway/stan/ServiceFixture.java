@@ -21,6 +21,7 @@ import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.RecordedLog;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
@@ -137,6 +138,11 @@ public final class ServiceFixture {
         @Override
         public boolean isConnected() {
             return router.isConnected();
+        }
+
+        @Override
+        public LimitCounters limitCounters() {
+            return router.limitCounters();
         }
 
         @Override

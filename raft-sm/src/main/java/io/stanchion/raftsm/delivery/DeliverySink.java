@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.raftsm.budget.BudgetOwner;
+
 /** The leader's side of the {@link Dispatchers}, which call it synchronously on their owner's thread. */
 public interface DeliverySink {
     /** Sends these messages, in the order of the calls. */
@@ -53,6 +55,9 @@ public interface DeliverySink {
      * their acks.
      */
     default void onAcksIgnored(long messages) {}
+
+    /** A consumer has no memory for further pending messages, so its deliveries pause. */
+    default void onPendingMemoryFull(BudgetOwner owner) {}
 
     /**
      * Schedules {@link Dispatchers#expire} for this subscription, in Unix nanoseconds of the log clock. An earlier

@@ -98,7 +98,7 @@ final class Dispatcher {
         this.attempts = new FailedDeliveryCounter(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
         this.exhausted = new ExhaustedMessages(this, durable, queue);
         this.deadLetters = exhausted;
-        this.rangeLimits = new PendingRangeLimiter(charge);
+        this.rangeLimits = new PendingRangeLimiter(charge, sink);
         this.prefetch = new SubscriberPrefetch(this, sink);
         this.group = state.isQueueGroup() ? new GroupPrefetch(this, sink, logNanos) : null;
         this.lastSent = state.lastSent();
@@ -143,7 +143,7 @@ final class Dispatcher {
         long next = nextNew();
         long run = unfinishedRun;
         unfinishedRun = 0;
-        for (int steps = 0; next <= lastDeliverable() && rangeLimits.available() > 0; steps += members.size()) {
+        for (int steps = 0; next <= lastDeliverable() && rangeLimits.checkRoomForDelivery(); steps += members.size()) {
             if (steps > TURN_STEPS_MAX) {
                 unfinishedRun = run;
                 return true;

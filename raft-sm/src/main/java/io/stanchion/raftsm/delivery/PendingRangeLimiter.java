@@ -11,13 +11,27 @@ public final class PendingRangeLimiter {
 
     public final PendingCharge charge;
 
-    public PendingRangeLimiter(PendingCharge charge) {
+    private final DeliverySink sink;
+    private boolean isPaused;
+
+    PendingRangeLimiter(PendingCharge charge, DeliverySink sink) {
+        this.sink = sink;
         this.charge = charge;
     }
 
     /** How many ranges deliveries may add. */
     public int available() {
         return charge.rangesAvailableForDeliveries();
+    }
+
+    /** Whether a range is {@link #available}. Reports the start of a pause. */
+    public boolean checkRoomForDelivery() {
+        boolean wasPaused = isPaused;
+        isPaused = available() <= 0;
+        if (isPaused && !wasPaused) {
+            sink.onPendingMemoryFull(charge.owner());
+        }
+        return !isPaused;
     }
 
     /** Whether there is memory for an ack that adds a range. */

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.transport;
 
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ApplyBackpressure {
     private final long bytesMax;
+    private final LimitCounters limitCounters;
     private final Object lock = new Object();
 
     // Guarded by the lock
@@ -21,8 +24,9 @@ final class ApplyBackpressure {
     private record Append(long lastIndex, int bytes) {}
 
     /** @param bytesMax the size of unapplied entries above which confirmations wait */
-    ApplyBackpressure(long bytesMax) {
+    ApplyBackpressure(long bytesMax, LimitCounters limitCounters) {
         this.bytesMax = bytesMax;
+        this.limitCounters = limitCounters;
     }
 
     /**
@@ -54,6 +58,10 @@ final class ApplyBackpressure {
             if (bytes > bytesMax && appliedIndex < committedIndex) {
                 if (room.isDone()) {
                     room = new CompletableFuture<>();
+                    limitCounters.record(
+                            Limit.UNAPPLIED_ENTRIES,
+                            "replication waits until this node has applied {} bytes of entries",
+                            bytes);
                 }
                 return;
             }

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.transport;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.raftsm.correction.FollowerSafetyGuard;
 import java.io.IOException;
@@ -27,10 +28,12 @@ final class RaftRequestHandler {
     private final RaftServer server;
     private final RequestGuard guard;
     private final RaftClientAsynchronousProtocol writes;
-    private final ApplyBackpressure backlog = new ApplyBackpressure(UNAPPLIED_BYTES_MAX);
+    private final ApplyBackpressure backlog;
     private final FollowerSafetyGuard follower;
 
-    RaftRequestHandler(RaftServer server, RequestGuard guard, RaftClientAsynchronousProtocol writes) {
+    RaftRequestHandler(
+            RaftServer server, RequestGuard guard, RaftClientAsynchronousProtocol writes, LimitCounters limitCounters) {
+        this.backlog = new ApplyBackpressure(UNAPPLIED_BYTES_MAX, limitCounters);
         this.server = server;
         this.guard = guard;
         this.writes = writes;

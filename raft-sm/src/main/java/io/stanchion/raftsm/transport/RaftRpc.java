@@ -122,7 +122,8 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         this.urgent = new BalancedEventLoopGroup("raft-urgent", THREADS_MAX, sockets.handlers());
         this.entries = newLoop("raft-log", sockets);
         this.merger = new BatchMerger(this::append, System::nanoTime, this::scheduleMergeCheck);
-        this.raftRequestHandler = new RaftRequestHandler(server, settings.guard(), merger::submit);
+        this.raftRequestHandler =
+                new RaftRequestHandler(server, settings.guard(), merger::submit, settings.limitCounters());
         disk.allowCoreThreadTimeOut(true);
         this.connections = new Bootstrap()
                 .group(entries)

@@ -26,6 +26,7 @@ final class PendingRangeLimiterTest {
     private long now;
     private int questions;
     private long ignoredAcks;
+    private int pauses;
     private final Dispatchers leader = new Dispatchers(1, () -> now, new Clients(), (channel, durable, group) -> 100);
 
     private final class Clients implements DeliverySink {
@@ -56,6 +57,11 @@ final class PendingRangeLimiterTest {
         @Override
         public void onAcksIgnored(long messages) {
             ignoredAcks += messages;
+        }
+
+        @Override
+        public void onPendingMemoryFull(BudgetOwner owner) {
+            pauses++;
         }
 
         @Override
@@ -176,6 +182,7 @@ final class PendingRangeLimiterTest {
         leader.acknowledge("ack.1", SequenceRanges.of(1, 10_000));
 
         assertThat(pending(100)).isEqualTo(10_000);
+        assertThat(pauses).isPositive();
     }
 
     @Test

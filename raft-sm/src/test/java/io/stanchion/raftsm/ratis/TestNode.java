@@ -5,6 +5,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -96,7 +97,8 @@ final class TestNode {
         int port = Integer.parseInt(peer.getAddress().replaceAll(".*:", ""));
         server = RaftServer.newBuilder()
                 .setParameters(NettyRpcType.use(
-                        properties, new TransportSettings("127.0.0.1", port, SOCKETS, Optional.empty())))
+                        properties,
+                        new TransportSettings("127.0.0.1", port, SOCKETS, Optional.empty(), new LimitCounters())))
                 .setServerId(peer.getId())
                 .setGroup(group)
                 .setStateMachine(machine)

@@ -2,11 +2,14 @@ package io.stanchion.raftsm.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ApplyBackpressureTest {
-    private final ApplyBackpressure backlog = new ApplyBackpressure(100);
+    private final LimitCounters limitCounters = new LimitCounters();
+    private final ApplyBackpressure backlog = new ApplyBackpressure(100, limitCounters);
 
     @Test
     void shouldHoldConfirmationsUntilEnoughIsApplied() {
@@ -19,6 +22,7 @@ class ApplyBackpressureTest {
         assertThat(held).isNotDone();
         backlog.update(2, 3);
         assertThat(held).isDone();
+        assertThat(limitCounters.count(Limit.UNAPPLIED_ENTRIES)).isOne();
     }
 
     @Test

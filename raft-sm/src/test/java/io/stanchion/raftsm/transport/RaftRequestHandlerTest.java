@@ -3,6 +3,7 @@ package io.stanchion.raftsm.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.limit.LimitCounters;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -56,7 +57,8 @@ class RaftRequestHandlerTest {
                 return writes.getLast();
             }),
             RequestGuard.NONE,
-            write -> new CompletableFuture<>());
+            write -> new CompletableFuture<>(),
+            new LimitCounters());
 
     private static <T> T played(Class<T> type, InvocationHandler part) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, part));

@@ -1,6 +1,8 @@
 package io.stanchion.gateway.connection.status;
 
 import io.stanchion.gateway.security.JwtException;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 
 /** Why a connection was closed, with the text that monitoring shows. */
 public enum CloseReason {
@@ -57,6 +59,25 @@ public enum CloseReason {
 
     public String text() {
         return text;
+    }
+
+    /** Records the limit, if one has closed this connection or link. */
+    public void recordLimit(LimitCounters counters, Object connection) {
+        Limit limit = switch (this) {
+            case CONNECTIONS_EXCEEDED -> Limit.MAX_CONNECTIONS;
+            case ACCOUNT_CONNECTIONS_EXCEEDED -> Limit.ACCOUNT_CONNECTIONS;
+            case PAYLOAD_EXCEEDED -> Limit.MAX_PAYLOAD;
+            case CONTROL_LINE_EXCEEDED -> Limit.MAX_CONTROL_LINE;
+            case SLOW_CONSUMER_PENDING_BYTES -> Limit.MAX_PENDING;
+            case SLOW_CONSUMER_WRITE_DEADLINE -> Limit.WRITE_DEADLINE;
+            case SLOW_CONSUMER_NODE_MEMORY -> Limit.BUFFER_MEMORY;
+            case SLOW_CONSUMER_FAN_OUT -> Limit.IMPORT_FAN_OUT;
+            case LINK_MEMORY_EXCEEDED -> Limit.LINK_MEMORY;
+            default -> null;
+        };
+        if (limit != null) {
+            counters.record(limit, "{} - closed: {}", connection.toString(), text);
+        }
     }
 
     public boolean isRefusal() {

@@ -18,6 +18,7 @@ import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.core.trace.TraceHeaders;
 import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.core.trace.TracingServer;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,11 +63,17 @@ public final class Account {
     private volatile @Nullable String defaultJetStreamDomain;
 
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
-    Account(String name, LongConsumer onPeerBytes, ClientMemoryQuota evictableMemory, TracingServer tracing) {
+    Account(
+            String name,
+            LongConsumer onPeerBytes,
+            ClientMemoryQuota evictableMemory,
+            TracingServer tracing,
+            LimitCounters limitCounters) {
         this.name = name;
         this.evictableMemory = evictableMemory;
-        this.router = new Router(onPeerBytes, newCharge(), System::nanoTime);
-        this.tracer = new Tracer(name, tracing, router::publishTraceEvent, this::newCharge, System::nanoTime);
+        this.router = new Router(onPeerBytes, newCharge(), System::nanoTime, limitCounters);
+        this.tracer =
+                new Tracer(name, tracing, router::publishTraceEvent, this::newCharge, System::nanoTime, limitCounters);
         this.responderTimer = new ResponderTimer(name, tracer, newCharge(), System::nanoTime);
     }
 

@@ -99,7 +99,7 @@ public final class Accounts {
             if (known != null) {
                 return known;
             }
-            Account added = new Account(name, peerInterestBytes::addAndGet, evictableMemory, tracing);
+            Account added = new Account(name, peerInterestBytes::addAndGet, evictableMemory, tracing, limitCounters());
             terms.values().forEach(added.router()::onNewTerm);
             listeners.forEach(listener -> listener.accept(added));
             byName.put(name, added);

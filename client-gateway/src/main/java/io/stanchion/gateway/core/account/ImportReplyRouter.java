@@ -113,7 +113,7 @@ final class ImportReplyRouter implements AutoCloseable {
         AuthorizedRecipient recipient = ReplyAuthorizer.exclusiveRecipient(here, requester, reply);
         synchronized (lock) {
             Subject crossing = Subject.of(prefix + nextToken() + suffix);
-            open.put(crossing, newPath(reply, recipient));
+            open.putReportingEviction(crossing, newPath(reply, recipient));
             return crossing;
         }
     }
@@ -189,7 +189,7 @@ final class ImportReplyRouter implements AutoCloseable {
         synchronized (lock) {
             Path path = open.remove(crossing);
             if (path != null && !isLast) {
-                open.put(crossing, newPath(path.reply, path.recipient));
+                open.putReportingEviction(crossing, newPath(path.reply, path.recipient));
             }
             return path;
         }

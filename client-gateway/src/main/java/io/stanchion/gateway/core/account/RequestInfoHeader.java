@@ -67,8 +67,11 @@ public final class RequestInfoHeader {
     /**
      * Returns the importer that a header block names, or null without this header. A server appends its header, so the last one counts. A
      * message that has passed no import can have a header of its client, so the result must grant no rights.
+     *
+     * @param block one character for each byte
      */
-    public static @Nullable Subject importerIn(HeaderBlock headers) {
+    public static @Nullable Subject importerIn(String block) {
+        HeaderBlock headers = new HeaderBlock(block);
         if (!headers.has(NAME)) {
             return null;
         }

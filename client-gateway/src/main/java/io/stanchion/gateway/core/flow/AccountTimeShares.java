@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.flow;
 
+import io.stanchion.limit.Limit;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -55,6 +56,11 @@ public final class AccountTimeShares implements OutputBacklog {
     @Override
     public boolean isCongested() {
         return queuedDeliveries() >= CONGESTED_DELIVERIES;
+    }
+
+    @Override
+    public Limit limit() {
+        return Limit.DELIVERY_BACKLOG;
     }
 
     @Override

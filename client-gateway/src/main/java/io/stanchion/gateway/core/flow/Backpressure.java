@@ -1,9 +1,11 @@
 package io.stanchion.gateway.core.flow;
 
+import io.stanchion.limit.Limit;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ public final class Backpressure {
     private static final int LEAF_RATE_FACTOR = 8;
 
     private Policy policy;
+    private Consumer<Limit> onPaused = limit -> {};
 
     /** Null while there are none, which saves memory for most connections. */
     private @Nullable Set<OutputBacklog> congested;
@@ -145,6 +148,10 @@ public final class Backpressure {
         }
     }
 
+    void reportPausesTo(Consumer<Limit> listener) {
+        onPaused = listener;
+    }
+
     void disable() {
         policy = Policy.NEVER;
         pause = Pause.NONE;
@@ -165,7 +172,8 @@ public final class Backpressure {
             slowBytes = 0;
             pause = Pause.SLOW_SUBSCRIBER;
             pauseEndNanos = nowNanos + SLOW_SUBSCRIBER_NANOS;
-        } else if (mustWait(share)) {
+            onPaused.accept(Limit.SLOW_SUBSCRIBER);
+        } else if (tryBeginWait(share)) {
             pause = Pause.BACKLOG;
             if (policy != Policy.CLIENT) {
                 long rate = policy.bytesPerSecondMin;
@@ -175,10 +183,14 @@ public final class Backpressure {
         return pause != Pause.NONE;
     }
 
-    private boolean mustWait(TimeSliceScheduler share) {
+    private boolean tryBeginWait(TimeSliceScheduler share) {
         boolean mayBeBlocked = hasAdded || nextBytes > SMALL_MESSAGE_BYTES_MAX;
         hasAdded = false;
-        return mayBeBlocked && isBlocked(share);
+        OutputBacklog blocking = mayBeBlocked ? findBlocking(share) : null;
+        if (blocking != null) {
+            onPaused.accept(blocking.limit());
+        }
+        return blocking != null;
     }
 
     private void renewAllowance(Set<OutputBacklog> backlogs, long nowNanos) {
@@ -194,7 +206,7 @@ public final class Backpressure {
         boolean isOver = switch (pause) {
             case NONE -> true;
             case SLOW_SUBSCRIBER -> isDue;
-            case BACKLOG -> (isDue && policy != Policy.CLIENT) || !isBlocked(share);
+            case BACKLOG -> (isDue && policy != Policy.CLIENT) || findBlocking(share) == null;
         };
         if (isOver && pause == Pause.BACKLOG) {
             sinceNanos = nowNanos; // a client earns no allowance by waiting
@@ -211,15 +223,15 @@ public final class Backpressure {
         return isHeavy && backlog.isCongested() && !backlog.pausesOnlyClients();
     }
 
-    private boolean isBlocked(TimeSliceScheduler share) {
+    private @Nullable OutputBacklog findBlocking(TimeSliceScheduler share) {
         if (congested != null) {
             boolean isHeavy = addedBytes + nextBytes > ALLOWANCE_BYTES;
             for (OutputBacklog backlog : congested) {
                 if (waitsFor(backlog, isHeavy)) {
-                    return true;
+                    return backlog;
                 }
             }
         }
-        return nextBytes > SMALL_MESSAGE_BYTES_MAX && share.hasFullBacklog();
+        return nextBytes > SMALL_MESSAGE_BYTES_MAX ? share.findFullBacklog() : null;
     }
 }

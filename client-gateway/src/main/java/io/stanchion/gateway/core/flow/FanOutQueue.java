@@ -6,6 +6,8 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Map;
@@ -13,12 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the messages of the cluster itself that are expensive to route. A client chooses its inbox, and may subscribe to it 50 000 times. Each
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * them in the mesh would delay the frames of all accounts by a second.
  */
 public final class FanOutQueue {
-    private static final Logger log = LoggerFactory.getLogger(FanOutQueue.class);
     private static final long IDLE_SECONDS = 5;
     private static final ScheduledExecutorService THREAD = newThread();
 
@@ -42,14 +40,16 @@ public final class FanOutQueue {
     private static final int OVERHEAD_BYTES = 384;
 
     private final Consumer<Message> publish;
+    private final LimitCounters limitCounters;
     private final ResumableTaskQueue tasks;
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicBoolean isDropLogged = new AtomicBoolean();
 
-    public FanOutQueue(Consumer<Message> publish, LongSupplier nanoTime) {
+    public FanOutQueue(Consumer<Message> publish, LongSupplier nanoTime, LimitCounters limitCounters) {
         this.publish = publish;
-        this.tasks = new ResumableTaskQueue(new TimeSliceScheduler(THREAD, nanoTime), Backpressure.Policy.SERVER);
+        this.limitCounters = limitCounters;
+        this.tasks = new ResumableTaskQueue(new TimeSliceScheduler(THREAD, nanoTime), Backpressure.Policy.SERVER)
+                .reportingPauses(limitCounters, "responses with many subscribers");
     }
 
     /** The thread starts on demand, and ends when idle. */
@@ -88,11 +88,10 @@ public final class FanOutQueue {
 
     public void add(Message message) {
         if (bytes.get() >= BYTES_MAX) {
-            if (!isDropLogged.getAndSet(true)) {
-                log.warn(
-                        "dropping responses and deliveries, because their subjects match too many subscriptions for this node or its links; use fewer subject={}",
-                        message.subject());
-            }
+            limitCounters.record(
+                    Limit.FAN_OUT_QUEUE,
+                    "dropping responses and deliveries, because their subjects match too many subscriptions for this node or its links; use fewer subject={}",
+                    message.subject());
             return;
         }
         Message kept = keep(message);
@@ -130,9 +129,7 @@ public final class FanOutQueue {
         } finally {
             message.content().release();
             queuedBySubject.computeIfPresent(message.subject(), (subject, count) -> count == 1 ? null : count - 1);
-            if (bytes.addAndGet(-size) == 0) {
-                isDropLogged.set(false);
-            }
+            bytes.addAndGet(-size);
         }
     }
 }

@@ -1,7 +1,12 @@
 package io.stanchion.gateway.core.flow;
 
+import io.stanchion.limit.Limit;
+
 /** Queued output that slows down the {@link ResumableJob}s that add to it. Thread-safe. */
 public interface OutputBacklog {
+    /** The name under which its pauses are recorded. */
+    Limit limit();
+
     /** Whether heavy publishers must wait. */
     boolean isCongested();
 

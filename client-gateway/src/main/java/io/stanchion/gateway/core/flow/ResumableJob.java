@@ -1,8 +1,10 @@
 package io.stanchion.gateway.core.flow;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.limit.Limit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,6 +168,11 @@ public final class ResumableJob {
 
     private long leftNanos() {
         return share.leftNanos() + creditNanos;
+    }
+
+    /** The listener learns of the start of each pause for {@link Backpressure}. */
+    public void reportPausesTo(Consumer<Limit> listener) {
+        backpressure.reportPausesTo(listener);
     }
 
     /** From now on, the job waits only for its turns. */

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.flow;
 
+import io.stanchion.limit.LimitCounters;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,12 @@ public final class ResumableTaskQueue {
 
     public ResumableTaskQueue(TimeSliceScheduler share, Backpressure.Policy policy) {
         this.job = new ResumableJob(share, policy, this::runTasks);
+    }
+
+    /** Records each pause for {@link Backpressure}. */
+    public ResumableTaskQueue reportingPauses(LimitCounters counters, String what) {
+        job.reportPausesTo(limit -> counters.record(limit, "{} are paused", what));
+        return this;
     }
 
     /** Any thread. The task waits for {@link #run}. */

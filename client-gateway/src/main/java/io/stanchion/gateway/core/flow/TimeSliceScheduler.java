@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time of one account on an event loop. Its {@link ResumableJob}s run at once, without a queue, until they have used 10 ms. Then they wait in order
@@ -62,11 +63,12 @@ public final class TimeSliceScheduler {
         }
     }
 
-    boolean hasFullBacklog() {
+    @Nullable
+    OutputBacklog findFullBacklog() {
         if (!filled.isEmpty()) {
             filled.removeIf(each -> !each.isFull());
         }
-        return !filled.isEmpty();
+        return filled.isEmpty() ? null : filled.iterator().next();
     }
 
     void add(ResumableJob job) {

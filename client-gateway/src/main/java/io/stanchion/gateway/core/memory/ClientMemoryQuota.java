@@ -1,8 +1,10 @@
 package io.stanchion.gateway.core.memory;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.FairShare;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -32,6 +34,10 @@ public final class ClientMemoryQuota {
     private final LongSupplier peerBytes;
     private final int shareFactor;
     private final AccountLimit accountLimit;
+
+    /** Set before other threads get the quota. */
+    private Consumer<Owner> onExceeded = owner -> {};
+
     private final Object lock = new Object();
 
     // Guarded by the lock
@@ -86,7 +92,8 @@ public final class ClientMemoryQuota {
 
     /** A client that exceeds its share is refused. */
     public static ClientMemoryQuota forConnectionsAndSubscriptions(MemoryPlan plan, LongSupplier peerBytes) {
-        return new ClientMemoryQuota(plan.bytes(MemoryPool.SUBSCRIPTIONS), peerBytes);
+        return new ClientMemoryQuota(plan.bytes(MemoryPool.SUBSCRIPTIONS), peerBytes)
+                .reportingAs(Limit.SUBSCRIPTION_MEMORY, plan);
     }
 
     /** A connection that exceeds its share is charged to the memory for connections and subscriptions instead. */
@@ -102,7 +109,8 @@ public final class ClientMemoryQuota {
 
     /** A {@link MemoryBoundedMap} that exceeds its share evicts entries, so it never causes the refusal of a connection. */
     public static ClientMemoryQuota forEvictableEntries(MemoryPlan plan) {
-        return new ClientMemoryQuota(plan.bytes(MemoryPool.EVICTABLE_ENTRIES), () -> 0);
+        return new ClientMemoryQuota(plan.bytes(MemoryPool.EVICTABLE_ENTRIES), () -> 0)
+                .reportingAs(Limit.REPLY_MEMORY, plan);
     }
 
     /** For the requests that a saturated streaming service still accepts. A client that exceeds its share waits. */
@@ -118,6 +126,17 @@ public final class ClientMemoryQuota {
         return new ClientMemoryQuota(maxBytes, () -> 0, 1, AccountLimit.ALL_HOLDERS);
     }
 
+    /** Lets a new quota record each refusal of {@link #tryTake}. Otherwise its callers record what follows from one. */
+    public ClientMemoryQuota reportingAs(Limit limit, MemoryPlan plan) {
+        onExceeded = owner -> plan.limitCounters()
+                .record(limit, "a share of the memory is used up account={} user={}", owner.account(), owner.user());
+        return this;
+    }
+
+    void reportExceeded(Owner owner) {
+        onExceeded.accept(owner);
+    }
+
     /** Makes this memory smaller by the size of the other one, so that their sum does not grow. Idempotent; revokes no reservation. */
     public void setAside(ClientMemoryQuota other) {
         synchronized (lock) {
@@ -131,6 +150,14 @@ public final class ClientMemoryQuota {
      * @param connectionBytes the bytes that the connection has already reserved
      */
     public boolean tryTake(Owner owner, long bytes, long connectionBytes) {
+        boolean isTaken = tryTakeShare(owner, bytes, connectionBytes);
+        if (!isTaken) {
+            reportExceeded(owner);
+        }
+        return isTaken;
+    }
+
+    private boolean tryTakeShare(Owner owner, long bytes, long connectionBytes) {
         synchronized (lock) {
             long free = maxBytes - setAsideBytes - peerBytes.getAsLong() - taken.total() - bytes;
             long scaledFree = shareFactor * free;

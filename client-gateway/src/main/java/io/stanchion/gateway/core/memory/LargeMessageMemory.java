@@ -1,6 +1,8 @@
 package io.stanchion.gateway.core.memory;
 
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.util.ArrayDeque;
@@ -38,6 +40,10 @@ public final class LargeMessageMemory {
         this.maxBytes = plan.bytes(pool);
     }
 
+    public LimitCounters limitCounters() {
+        return plan.limitCounters();
+    }
+
     /** See {@link MemoryPlan#largeMessageProblem}. */
     public String problem(int bytes) {
         return plan.largeMessageProblem(bytes);
@@ -54,7 +60,22 @@ public final class LargeMessageMemory {
             waiting.computeIfAbsent(owner, first -> new ArrayDeque<>()).add(reservation);
         }
         grant();
+        if (isWaiting(reservation)) {
+            plan.limitCounters()
+                    .record(
+                            Limit.LARGE_MESSAGE_MEMORY,
+                            "a message of {} bytes waits for memory account={} user={}",
+                            bytes,
+                            owner.account(),
+                            owner.user());
+        }
         return reservation;
+    }
+
+    private boolean isWaiting(Reservation reservation) {
+        synchronized (lock) {
+            return !reservation.isHeld && waiting.containsKey(reservation.owner);
+        }
     }
 
     public Usage usage() {

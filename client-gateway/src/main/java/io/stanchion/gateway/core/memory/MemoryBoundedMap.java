@@ -77,6 +77,14 @@ public final class MemoryBoundedMap<V> {
         usedBytes += bytes;
     }
 
+    /** As {@link #put}, for a map whose evictions lose replies. A lack of memory is always reported; this also reports too many entries. */
+    public void putReportingEviction(Subject key, V value) {
+        if (entries.size() >= sizeMax && charge != null && !entries.containsKey(key)) {
+            charge.reportExceeded();
+        }
+        put(key, value);
+    }
+
     public @Nullable V remove(Subject key) {
         V removed = entries.remove(key);
         if (removed != null) {

@@ -29,6 +29,10 @@ public final class MemoryCharge {
         return true;
     }
 
+    void reportExceeded() {
+        memory.reportExceeded(owner);
+    }
+
     /** Returns all reserved bytes. The charge can be used again afterwards. */
     public void release() {
         tryResize(0);

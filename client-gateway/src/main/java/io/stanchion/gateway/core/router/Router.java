@@ -16,6 +16,7 @@ import io.stanchion.gateway.core.flow.FanOutQueue;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
@@ -51,8 +52,9 @@ public final class Router implements MessageBus {
     private static final Subject CLIENTS_GROUP = Subject.of("_sys_");
 
     private final InterestTable table;
+    private final LimitCounters limitCounters;
     private final RoutedReplies replies;
-    private final FanOutQueue fanOut = new FanOutQueue(this::publishNow, this::nanoTime);
+    private final FanOutQueue fanOut;
     private final LongSupplier nanoTime;
     private final Consumer<LocalInterest> onClosed;
 
@@ -79,17 +81,21 @@ public final class Router implements MessageBus {
                 new MemoryCharge(
                         ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
                         ClientMemoryQuota.Owner.of("", "", 0)),
-                System::nanoTime);
+                System::nanoTime,
+                new LimitCounters());
     }
 
     /**
      * @param onPeerBytes called with the change in the memory that the interest of peers uses
      * @param replyMemory for the prefixes of routed replies
      */
-    public Router(LongConsumer onPeerBytes, MemoryCharge replyMemory, LongSupplier nanoTime) {
+    public Router(
+            LongConsumer onPeerBytes, MemoryCharge replyMemory, LongSupplier nanoTime, LimitCounters limitCounters) {
         this.table = new InterestTable(onPeerBytes);
         this.replies = new RoutedReplies(table, replyMemory, nanoTime);
         this.nanoTime = nanoTime;
+        this.limitCounters = limitCounters;
+        this.fanOut = new FanOutQueue(this::publishNow, nanoTime, limitCounters);
         this.onClosed = table::remove;
     }
 
@@ -575,6 +581,11 @@ public final class Router implements MessageBus {
     @Override
     public boolean isConnected() {
         return true;
+    }
+
+    @Override
+    public LimitCounters limitCounters() {
+        return limitCounters;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.OutputBacklog;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.FairShare;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -192,6 +193,11 @@ public final class SendWindows {
         @Override
         public boolean isCongested() {
             return pausesAt(1);
+        }
+
+        @Override
+        public Limit limit() {
+            return Limit.SEND_WINDOW;
         }
 
         @Override

@@ -120,7 +120,9 @@ final class TraceHeaderScanner {
                     isFirstLine = false;
                 } else if (length < line.length && !(length == valueStart && (b == ' ' || b == '\t'))) {
                     line[length++] = b;
-                    valueStart = b == ':' && valueStart < 0 ? length : valueStart;
+                    if (b == ':' && valueStart < 0) {
+                        valueStart = length;
+                    }
                 }
                 previous = b;
             }

@@ -7,6 +7,8 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +33,7 @@ public final class Tracer {
     private static final long BURST_NANOS = 1_000_000_000;
 
     private final String account;
+    private final LimitCounters limitCounters;
     private final TracingServer server;
     private final Consumer<Message> events;
     private final Supplier<MemoryCharge> newCharge;
@@ -50,12 +53,14 @@ public final class Tracer {
             TracingServer server,
             Consumer<Message> events,
             Supplier<MemoryCharge> newCharge,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            LimitCounters limitCounters) {
         this.account = account;
         this.server = server;
         this.events = events;
         this.newCharge = newCharge;
         this.nanoTime = nanoTime;
+        this.limitCounters = limitCounters;
         this.drainedAtNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
@@ -115,7 +120,7 @@ public final class Tracer {
                 && isDestination(destination)
                 && publisher.publish().permits(destination)
                 && hop.length() <= HOP_LENGTH_MAX
-                && hasBudget()
+                && checkBudget()
                 && (isFirst || TraceHeaders.areUnambiguous(message))) {
             event = new TraceEvent(server, account, message, ingress, newCharge.get(), destination, this::send);
         }
@@ -133,7 +138,7 @@ public final class Tracer {
 
     /** Sends another kind of event that a client has caused, or drops it if the account has used up its rate of events. */
     public void sendWithinBudget(Subject subject, Supplier<String> json, Consumer<Message> publish) {
-        if (hasBudget()) {
+        if (checkBudget()) {
             Message event = new Message(
                     subject, null, 0, Unpooled.wrappedBuffer(json.get().getBytes(StandardCharsets.UTF_8)));
             charge(event);
@@ -141,8 +146,13 @@ public final class Tracer {
         }
     }
 
-    private boolean hasBudget() {
-        return drainedAtNanos.get() - nanoTime.getAsLong() < BURST_NANOS;
+    private boolean checkBudget() {
+        boolean isLeft = drainedAtNanos.get() - nanoTime.getAsLong() < BURST_NANOS;
+        if (!isLeft) {
+            limitCounters.record(
+                    Limit.TRACE_EVENTS, "dropped an event; trace or sample fewer messages account={}", account);
+        }
+        return isLeft;
     }
 
     private void send(Message event) {

@@ -17,6 +17,7 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -201,7 +202,13 @@ final class AcceptedLeafDialect implements LinkDialect {
         } else if (line.weight() > 0 && present.rules.advertised().isViolatedByInterest(line.pattern())) {
             failAsViolation("Subscription", line.pattern());
         } else if (present.traffic.carries(line) && !present.interest.trySet(line, limits.subscriptionsMax())) {
-            present.traffic.logDropped("maximum subscriptions exceeded", line.pattern());
+            context.gateway()
+                    .limitCounters()
+                    .record(
+                            Limit.MAX_SUBSCRIPTIONS,
+                            "{} - maximum subscriptions exceeded - Subject {}",
+                            link,
+                            LeafForwarder.quoted(line.pattern()));
         }
     }
 

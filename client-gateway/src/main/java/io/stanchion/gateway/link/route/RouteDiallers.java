@@ -8,7 +8,7 @@ import io.stanchion.gateway.link.LinkDialler;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.RetryPolicy;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +38,6 @@ final class RouteDiallers {
 
     private static final int TARGETS_MAX = 256;
 
-    private final RateLimitedLogger refusals = new RateLimitedLogger(log::warn);
     private final LinkContext context;
     private final Predicate<String> hasRoute;
     private final BiFunction<Link, Target, LinkDialect> dialects;
@@ -142,7 +141,13 @@ final class RouteDiallers {
             return;
         }
         if (targets.size() >= TARGETS_MAX && !targets.containsKey(server.address())) {
-            refusals.write("no route to {}: a node dials at most {} servers", server.address(), TARGETS_MAX);
+            context.gateway()
+                    .limitCounters()
+                    .record(
+                            Limit.DISCOVERED_SERVERS,
+                            "no route to {}: a node dials at most {} servers",
+                            server.address(),
+                            TARGETS_MAX);
             return;
         }
         Target target = targets.computeIfAbsent(server.address(), Target::new);

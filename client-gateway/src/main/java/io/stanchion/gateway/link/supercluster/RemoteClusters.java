@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.supercluster;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,7 +29,6 @@ final class RemoteClusters {
     private final Map<String, RemoteCluster> byName = new ConcurrentSkipListMap<>();
 
     private boolean isClosed;
-    private boolean hasReportedLimit;
 
     RemoteClusters(LinkContext context, LocalCluster local) {
         this.context = context;
@@ -145,11 +145,13 @@ final class RemoteClusters {
     private boolean checkLimit() {
         boolean hasRoom =
                 byName.size() < DISCOVERED_MAX + local.config().remoteNames().size();
-        if (!hasRoom && !hasReportedLimit) {
-            hasReportedLimit = true;
-            log.warn(
-                    "ignoring further clusters, because {} are discovered; list them in gateway.gateways",
-                    DISCOVERED_MAX);
+        if (!hasRoom) {
+            context.gateway()
+                    .limitCounters()
+                    .record(
+                            Limit.DISCOVERED_SERVERS,
+                            "ignoring further clusters, because {} are discovered; list them in gateway.gateways",
+                            DISCOVERED_MAX);
         }
         return hasRoom;
     }

@@ -11,7 +11,6 @@ import io.stanchion.gateway.wire.DecimalCodec;
 import io.stanchion.gateway.wire.IncrementalParser;
 import io.stanchion.gateway.wire.LargePayloadCollector;
 import io.stanchion.gateway.wire.NatsLineEncoder;
-import io.stanchion.proto.HeaderBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -231,8 +230,8 @@ public final class LinkParser extends IncrementalParser<LinkSink> {
             return false;
         }
         admitOrSkip(
-                RequestInfoHeader.importerIn(new HeaderBlock(
-                        in.toString(in.readerIndex(), frame.headerBytes(), StandardCharsets.ISO_8859_1))),
+                RequestInfoHeader.importerIn(
+                        in.toString(in.readerIndex(), frame.headerBytes(), StandardCharsets.ISO_8859_1)),
                 sink);
         return true;
     }

@@ -10,6 +10,8 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.SessionView;
 import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanService;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.CommandProto;
@@ -41,6 +43,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
     private static final int MISSING_MAX = 1_024;
 
     private final ReplicatedLog log;
+    private final LimitCounters limitCounters;
     private final RequestClient requests;
 
     /** Takes connection IDs as the log has them, that is, qualified. */
@@ -73,6 +76,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
             PartitionSessionSync lookup,
             HeldRequests held) {
         this.log = context.log();
+        this.limitCounters = context.memory().limitCounters();
         this.requests = context.requests();
         this.replica = context.sessions();
         this.view = view;
@@ -87,7 +91,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
         if (!held.hasAny(publication.publisher()) && hasSession(publication)) {
             log.publish(publication);
         } else if (!held.tryAdd(publication.publisher(), new Publish(publication))) {
-            publication.onRefused(Refusals.of(Refusal.Code.OVERLOADED));
+            publication.onRefused(Refusals.of(onOverloaded()));
         }
     }
 
@@ -109,7 +113,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
             case PING_SESSION -> ping(command, onReply);
             case SUBSCRIBE -> {
                 if (!held.tryAdd(command.getSubscribe().getClientId(), new Subscribe(channel, command, onReply))) {
-                    onReply.accept(refused(Refusal.Code.OVERLOADED));
+                    onReply.accept(refused(onOverloaded()));
                 }
             }
             default -> log.append(channel, command, onReply);
@@ -141,11 +145,18 @@ final class SessionAwaitingLog implements ReplicatedLog {
         closing.add(clientId);
         if (!held.tryAdd(clientId, new Close(command, onReply))) {
             closing.remove(clientId);
-            onReply.accept(refused(Refusal.Code.OVERLOADED));
+            onReply.accept(refused(onOverloaded()));
         }
     }
 
     /** The refusal is not passed to the client. The partitions that know the session answer its ping. */
+    private Refusal.Code onOverloaded() {
+        limitCounters.record(
+                Limit.HELD_REQUESTS,
+                "STREAM: refused a request, because too many wait for sessions of other partitions");
+        return Refusal.Code.OVERLOADED;
+    }
+
     private void ping(CommandProto command, Consumer<ReplyProto> onReply) {
         ByteString connId = command.getPingSession().getConnId();
         if (!lookup.isEnabled() || isRegistered(connId) || isLost(connId)) {

@@ -9,6 +9,8 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.Limit;
+import io.stanchion.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +22,9 @@ class ImportReplyRouterTest {
 
     private final Router there = new Router();
     private final Router here = new Router();
-    private final ClientMemoryQuota memory = new ClientMemoryQuota(MEMORY_BYTES, () -> 0);
+    private final MemoryPlan plan = MemoryPlan.ofWholeHeap();
+    private final ClientMemoryQuota memory =
+            new ClientMemoryQuota(MEMORY_BYTES, () -> 0).reportingAs(Limit.REPLY_MEMORY, plan);
     private long nanos;
     private final ImportReplyRouter paths =
             new ImportReplyRouter(there, here, Import.Responses.DEFAULT, this::newCharge, () -> nanos);
@@ -45,6 +49,7 @@ class ImportReplyRouterTest {
 
         assertThat(answer(first)).isFalse();
         assertThat(answer(second)).isTrue();
+        assertThat(plan.limitCounters().count(Limit.REPLY_MEMORY)).isPositive();
     }
 
     @Test

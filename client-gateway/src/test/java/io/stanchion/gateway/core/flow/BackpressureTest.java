@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,6 +17,7 @@ class BackpressureTest {
     private static final int WINDOW_BYTES = 1 << 20;
     private static final int MESSAGE_BYTES = 2 * Backpressure.ALLOWANCE_BYTES;
 
+    private final LimitCounters limitCounters = new LimitCounters();
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private boolean isSilent;
     private long nanos;
@@ -25,8 +28,8 @@ class BackpressureTest {
     /** Offers 100 messages for a while, to a queue that nobody reads. Returns how many were sent. */
     private long flood(Backpressure.Policy policy, int millis, Runnable send) {
         loop.freezeTime();
-        ResumableTaskQueue input =
-                new ResumableTaskQueue(new TimeSliceScheduler(loop.eventLoop(), () -> nanos), policy);
+        ResumableTaskQueue input = new ResumableTaskQueue(new TimeSliceScheduler(loop.eventLoop(), () -> nanos), policy)
+                .reportingPauses(limitCounters, "tasks");
         Collections.nCopies(100, send).forEach(input::execute);
         for (int i = 0; i < millis; i++) {
             nanos += TimeUnit.MILLISECONDS.toNanos(1);
@@ -66,6 +69,7 @@ class BackpressureTest {
         });
 
         assertThat(count).hasValue(sent);
+        assertThat(limitCounters.count(Limit.SLOW_SUBSCRIBER)).isEqualTo(sent == 1 ? 1 : 0);
     }
 
     @Test
@@ -89,6 +93,7 @@ class BackpressureTest {
     void shouldQueueMoreForASilentReceiver() {
         isSilent = true;
         assertThat(flood(Backpressure.Policy.CLIENT, 10, this::send)).isEqualTo(64);
+        assertThat(limitCounters.count(Limit.SEND_WINDOW)).isOne();
     }
 
     @Test

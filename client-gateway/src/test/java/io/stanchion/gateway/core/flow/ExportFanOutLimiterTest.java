@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,7 +165,8 @@ class ExportFanOutLimiterTest {
                     pass(10);
                     published.countDown();
                 },
-                () -> nanos);
+                () -> nanos,
+                new LimitCounters());
 
         for (int i = 0; i < messages; i++) {
             queue.add(new Message(Subject.of("news"), null, 0, Unpooled.EMPTY_BUFFER));

@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.memory.LargeMessageMemory.Reservation;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ class LargeMessageMemoryTest {
         assertThat(granted).containsExactly("small", "huge");
         huge.release();
         assertThat(granted).containsExactly("small", "huge", "later");
+        assertThat(memory.limitCounters().count(Limit.LARGE_MESSAGE_MEMORY)).isEqualTo(2);
     }
 
     @Test

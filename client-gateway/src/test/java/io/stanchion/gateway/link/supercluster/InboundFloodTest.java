@@ -11,16 +11,20 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Suite;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,6 +36,21 @@ class InboundFloodTest {
 
     private final int farPort = LoopbackPorts.free(1);
     private final AtomicInteger delivered = new AtomicInteger();
+    private final List<TestNode> flooded = new ArrayList<>();
+
+    /** Tells whether a missing message was dropped, and by which limit. */
+    @RegisterExtension
+    final TestExecutionExceptionHandler counters = (test, failure) -> {
+        throw flooded.isEmpty()
+                ? failure
+                : new AssertionError(
+                        failure.getMessage() + "\ndelivered=" + delivered + " limits="
+                                + flooded.stream()
+                                        .map(InboundFloodTest::limitCounters)
+                                        .toList(),
+                        failure);
+    };
+
     private int messages = 2000;
     private int deliveryMicros = 1000;
 
@@ -47,7 +66,8 @@ class InboundFloodTest {
         assertThat(near.links().stream()
                         .mapToLong(link -> link.traffic().inDropped())
                         .sum())
-                .isEqualTo(messages - delivered.get());
+                .isEqualTo(messages - delivered.get())
+                .isEqualTo(limitCounters(near).count(Limit.LOAD_SHEDDING));
         Traffic.sync(resources.connect(far.port(), "A"), resources.connect(near.clientPort(), "A"));
     }
 
@@ -112,6 +132,10 @@ class InboundFloodTest {
         assertThat(delivered).hasValue(messages);
     }
 
+    private static LimitCounters limitCounters(TestNode node) {
+        return node.server.accounts().limitCounters();
+    }
+
     private ReferenceServer startFar(Version version) throws Exception {
         return resources.add(ReferenceServer.start(version, "far-1", """
                 no_auth_user: A
@@ -142,6 +166,7 @@ class InboundFloodTest {
     }
 
     private Connection flood(int farClientPort, TestNode near, String user) throws Exception {
+        flooded.add(near);
         Connection from = resources.connect(farClientPort, user);
         Connection to = resources.connect(near.clientPort(), "A");
         near.server

@@ -1,6 +1,7 @@
 package io.stanchion.node.calls;
 
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.peer.MeshConnection;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -25,7 +26,8 @@ public record LeaderCallContext(
         LongSupplier appliedIndex,
         Runnable announceCommit,
         Timers timers,
-        LongSupplier nanoTime) {
+        LongSupplier nanoTime,
+        LimitCounters limitCounters) {
 
     /** Whether a node reads its frames: this node, or a peer that is neither silent nor far behind. */
     boolean isWritable(String node) {

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.gateway.service.LeaderRpcClient;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.FairShare;
 import io.stanchion.node.calls.LeaderLocator.Destination;
 import io.stanchion.proto.jetstream.LeaderFrame;
@@ -91,10 +92,17 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     /** Returns the refusal, or null if the call was added. Pulls may wait for ever, so they leave room for the acks of their user. */
     private synchronized @Nullable LeaderReply tryAdd(PendingCall call) {
         long free = (bytesMax - taken.total()) / (call.isPull() ? 2 : 1);
-        if (isClosed
-                || !USER_SHARE.allows(taken.ofUser(call.owner()) + call.bytes(), free)
+        if (isClosed) {
+            return UNAVAILABLE;
+        } else if (!USER_SHARE.allows(taken.ofUser(call.owner()) + call.bytes(), free)
                 || !ACCOUNT_SHARE.allows(taken.ofAccount(call.owner()) + call.bytes(), free)) {
-            return isClosed ? UNAVAILABLE : OVERLOADED;
+            context.limitCounters()
+                    .record(
+                            Limit.LEADER_CALLS,
+                            "refused a pull, ack or query, because too many are open account={} user={}",
+                            call.owner().account(),
+                            call.owner().user());
+            return OVERLOADED;
         }
         taken.add(call.owner(), call.bytes());
         add(call);

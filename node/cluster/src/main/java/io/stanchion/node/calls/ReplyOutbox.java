@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairQueue;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.jetstream.LeaderFrame;
 import io.stanchion.proto.jetstream.LeaderRequest;
@@ -85,10 +86,20 @@ final class ReplyOutbox {
     void add(LeaderRequest request, NumberedReply reply) {
         long backlog = backlogBytesFor(request.getAccount());
         // The gateway limits its pulls and streaming acks, and waits for their replies without a timeout.
-        if (backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull() && !request.hasStanAcks()) {
+        boolean isDropped =
+                backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull() && !request.hasStanAcks();
+        boolean isRefused = backlog > BACKLOG_BYTES_MAX && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;
+        if (isDropped || isRefused) {
+            context.limitCounters()
+                    .record(
+                            Limit.LEADER_REPLIES,
+                            "dropped a reply to a node that reads too slowly node={} account={}",
+                            gateway,
+                            request.getAccount());
+        }
+        if (isDropped) {
             return;
         }
-        boolean isRefused = backlog > BACKLOG_BYTES_MAX && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;
         enqueue(
                 request.getAccount(),
                 isRefused

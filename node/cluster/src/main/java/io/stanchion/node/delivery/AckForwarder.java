@@ -55,7 +55,8 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
         this.clients = clients;
         this.timers = endpoint.context().timers();
         this.prefetchBuffers = new PrefetchBuffers(clients, System::nanoTime);
-        this.uncommitted = new UncommittedAcks(this, prefetchBuffers);
+        this.uncommitted =
+                new UncommittedAcks(this, prefetchBuffers, endpoint.context().limitCounters());
     }
 
     /** Receives the acks of this node's clients. */

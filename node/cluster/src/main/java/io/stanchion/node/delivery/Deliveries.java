@@ -2,12 +2,15 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StanAcks;
+import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
@@ -55,6 +58,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     private static final long ACKS_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final Proposer proposer;
+    private final LimitCounters limitCounters;
     private final LeaderClocks clocks;
 
     private final Dispatchers dispatchers;
@@ -127,6 +131,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         this.clocks = context.clocks();
         this.tasks = new TimeSlicedQueue<>(clocks, () -> true, Runnable::run);
         this.counters = context.counters();
+        this.limitCounters = context.memory().limitCounters();
         this.rules = settings.deadLetters();
         this.dispatchers = new Dispatchers(term.number(), clocks::logNanos, this, new PresentRules());
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
@@ -439,7 +444,21 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     @Override
     public void onAcksIgnored(long messages) {
-        counters.onAcksIgnored(messages);
+        if (messages > 0) {
+            limitCounters.record(
+                    Limit.SCATTERED_ACKS,
+                    messages,
+                    "ignored acks for lack of memory, so their messages are redelivered; raise max_memory");
+        }
+    }
+
+    @Override
+    public void onPendingMemoryFull(BudgetOwner owner) {
+        limitCounters.record(
+                Limit.PENDING_MEMORY,
+                "a consumer gets no new messages until it acknowledges some account={} user={}",
+                owner.account(),
+                owner.user());
     }
 
     @Override

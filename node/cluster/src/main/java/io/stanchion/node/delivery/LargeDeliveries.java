@@ -5,14 +5,13 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.NotFetchedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers large messages in three steps: it waits for memory, reads the data on another thread, and sends the message. The target is
@@ -21,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * Owned by the thread {@code leader-term}.
  */
 final class LargeDeliveries {
-    private static final RateLimitedLogger errors =
-            new RateLimitedLogger(LoggerFactory.getLogger(LargeDeliveries.class)::error);
 
     /** A transfer keeps its memory while it waits this many times for one offloaded chunk, a second each. */
     private static final int WAITS_WITH_MEMORY_MAX = 3;
@@ -81,11 +78,13 @@ final class LargeDeliveries {
         int bytes = message.record().dataBytes();
         String problem = memory.problem(bytes);
         if (!problem.isEmpty()) {
-            errors.write(
-                    "STREAM: Message {} of channel \"{}\" stays pending: {}",
-                    message.sequence(),
-                    message.channel(),
-                    problem);
+            memory.limitCounters()
+                    .record(
+                            Limit.LARGE_MESSAGE_HEAP,
+                            "STREAM: Message {} of channel \"{}\" stays pending: {}",
+                            message.sequence(),
+                            message.channel(),
+                            problem);
             receiver.skip();
             return;
         }

@@ -4,6 +4,8 @@ import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.gateway.service.AckSink;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.FairShare;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.AckProto;
@@ -45,6 +47,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private static final int CALL_BYTES = 512;
 
     private final LeaderPath path;
+    private final LimitCounters limitCounters;
     private final PrefetchBuffers prefetchBuffers;
     private final Lock lock = new ReentrantLock();
     private final Runnable flushNow = this::flushNow;
@@ -78,8 +81,9 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         void flush();
     }
 
-    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers) {
+    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers, LimitCounters limitCounters) {
         this.path = path;
+        this.limitCounters = limitCounters;
         this.prefetchBuffers = prefetchBuffers;
     }
 
@@ -112,7 +116,11 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
                     ? bytesOfInbox(ackInbox) + ACK_BYTES * AckRanges.INITIAL_CAPACITY
                     : ACK_BYTES * fold.nextGrowth();
             if (bytes > 0 && !tryTake(user, bytes)) {
-                return; // no leader commits acks; the message will be redelivered
+                limitCounters.record(
+                        Limit.UNCOMMITTED_ACKS,
+                        "dropped an ack, because too many wait for a leader; its message is redelivered user={}",
+                        user);
+                return;
             }
             if (fold == null) {
                 fold = new AckRanges(ackInbox);

@@ -12,10 +12,14 @@ import java.util.List;
 
 /** The event loops of a gRPC server whose connections are counted by a {@link TlsHandshakeQuota} before anything is read from them. */
 final class ConnectionLimitedPort implements AutoCloseable {
-    private final TlsHandshakeQuota quota = new TlsHandshakeQuota();
+    private final TlsHandshakeQuota quota;
     private final EventLoopGroup accepting = newLoops("peer-accept", 1);
     private final EventLoopGroup serving =
             newLoops("peer-io", Runtime.getRuntime().availableProcessors());
+
+    ConnectionLimitedPort(TlsHandshakeQuota quota) {
+        this.quota = quota;
+    }
 
     private static EventLoopGroup newLoops(String name, int threads) {
         return new MultiThreadIoEventLoopGroup(threads, Threads.numberedDaemons(name), NioIoHandler.newFactory());

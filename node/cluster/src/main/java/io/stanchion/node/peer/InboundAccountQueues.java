@@ -3,6 +3,7 @@ package io.stanchion.node.peer;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.function.LongSupplier;
  */
 final class InboundAccountQueues {
     private final ScheduledExecutorService loop;
+    private final LimitCounters limitCounters;
     private final LongSupplier nanoTime;
     private final Consumer<RuntimeException> onFailure;
     private final Map<String, ResumableTaskQueue> byAccount = new HashMap<>();
@@ -29,10 +31,15 @@ final class InboundAccountQueues {
 
     private int queuedTasks;
 
-    InboundAccountQueues(ScheduledExecutorService loop, LongSupplier nanoTime, Consumer<RuntimeException> onFailure) {
+    InboundAccountQueues(
+            ScheduledExecutorService loop,
+            LongSupplier nanoTime,
+            Consumer<RuntimeException> onFailure,
+            LimitCounters limitCounters) {
         this.loop = loop;
         this.nanoTime = nanoTime;
         this.onFailure = onFailure;
+        this.limitCounters = limitCounters;
     }
 
     boolean isEmpty() {
@@ -51,7 +58,8 @@ final class InboundAccountQueues {
     void addSteps(String account, BooleanSupplier step) {
         ResumableTaskQueue inbox = byAccount.computeIfAbsent(
                 RoutedMessageEncoder.accountName(account),
-                name -> new ResumableTaskQueue(new TimeSliceScheduler(loop, nanoTime), Backpressure.Policy.SERVER));
+                name -> new ResumableTaskQueue(new TimeSliceScheduler(loop, nanoTime), Backpressure.Policy.SERVER)
+                        .reportingPauses(limitCounters, "the messages of account " + name + " from another node"));
         if (inbox.isEmpty()) {
             filled.add(inbox);
         }

@@ -61,7 +61,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
 
     /** @param nanoTime a monotonic clock, as System.nanoTime */
     InboundMeshStream(PeerMesh mesh, StreamObserver<MeshReply> answers, EventExecutor loop, LongSupplier nanoTime) {
-        this.inboxes = new InboundAccountQueues(loop, nanoTime, this::fail);
+        this.inboxes = new InboundAccountQueues(loop, nanoTime, this::fail, mesh.limitCounters());
         this.nanoTime = nanoTime;
         this.keptAliveNanos = nanoTime.getAsLong();
         this.mesh = mesh;

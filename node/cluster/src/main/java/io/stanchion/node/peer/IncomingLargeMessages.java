@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.peer.LargeChunk;
 import io.stanchion.proto.peer.LargeOffer;
 import io.stanchion.proto.peer.MeshReply;
@@ -14,12 +14,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Assembles the large messages of one stream from a peer, see {@link OutgoingLargeMessages}. Thread-safe, because any thread may end the stream. */
 final class IncomingLargeMessages {
-    private static final RateLimitedLogger errors =
-            new RateLimitedLogger(LoggerFactory.getLogger(IncomingLargeMessages.class)::error);
 
     private final LargeMessageMemory memory;
     private final Consumer<MeshReply> answers;
@@ -41,7 +38,8 @@ final class IncomingLargeMessages {
         long number = offer.getNumber();
         String problem = memory.problem(offer.getBytes());
         if (!problem.isEmpty()) {
-            errors.write("a message for a client of this node was dropped: {}", problem);
+            memory.limitCounters()
+                    .record(Limit.LARGE_MESSAGE_HEAP, "a message for a client of this node was dropped: {}", problem);
             answers.accept(MeshReply.newBuilder().setDeclined(number).build());
             return;
         }

@@ -16,7 +16,7 @@ import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeMetadata;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
@@ -51,7 +51,6 @@ import org.slf4j.LoggerFactory;
  */
 final class OutboundMeshStream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OutboundMeshStream.class);
-    private static final RateLimitedLogger drops = new RateLimitedLogger(log::warn);
 
     private static final long RETRY_MILLIS_MIN = 50;
     private static final long RETRY_MILLIS_MAX = 1_000;
@@ -260,11 +259,15 @@ final class OutboundMeshStream implements AutoCloseable {
         if (isQueued) {
             ResumableJob.wakeAtEnd(wakeUp);
         } else {
-            drops.write(
-                    "dropped a message whose sender cannot wait, because its account has filled the queue to a peer;"
-                            + " check that node and the network node={} account={}",
-                    nodeId,
-                    account);
+            self.get()
+                    .memory()
+                    .limitCounters()
+                    .record(
+                            Limit.SEND_QUEUE,
+                            "dropped a message whose sender cannot wait, because its account has filled the queue to a peer;"
+                                    + " check that node and the network node={} account={}",
+                            nodeId,
+                            account);
         }
     }
 
@@ -378,7 +381,14 @@ final class OutboundMeshStream implements AutoCloseable {
         }
         watched.stalledChecks = watched.isReady() ? 0 : watched.stalledChecks + 1;
         if (watched.stalledChecks > STALL_CHECKS || open.isOverflown()) {
-            log.warn("peer has stopped reading, reopening the stream node={} queuedBytes={}", nodeId, open.bytes());
+            self.get()
+                    .memory()
+                    .limitCounters()
+                    .record(
+                            Limit.SEND_QUEUE,
+                            "peer has stopped reading, reopening the stream node={} queuedBytes={}",
+                            nodeId,
+                            open.bytes());
             watched.cancel();
             end(watched, "it has stopped reading");
         } else {

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.LeaderFrame;
@@ -488,5 +489,9 @@ public final class PeerMesh implements AutoCloseable {
     /** For the large messages that other nodes send. */
     public LargeMessageMemory largeMessages() {
         return largeMessages;
+    }
+
+    LimitCounters limitCounters() {
+        return accounts.limitCounters();
     }
 }

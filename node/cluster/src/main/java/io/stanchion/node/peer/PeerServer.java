@@ -100,7 +100,7 @@ public final class PeerServer implements AutoCloseable {
                 .keepAliveTime(1, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.SECONDS);
         tls.secure(builder);
-        this.limited = tls.isOn() ? new ConnectionLimitedPort() : null;
+        this.limited = tls.isOn() ? new ConnectionLimitedPort(new TlsHandshakeQuota(mesh.limitCounters())) : null;
         if (limited != null) {
             limited.limit(builder);
         }

@@ -16,6 +16,7 @@ import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.ReloadableTlsIdentity;
 import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
@@ -194,17 +195,19 @@ public final class PeerTls {
     }
 
     /** For the Raft port: the security of the peer port, and the kind of sockets that clients get. */
-    public TransportSettings forRaft(String host, int port) {
+    public TransportSettings forRaft(String host, int port, LimitCounters limitCounters) {
         NettySocketTransport transport = NettySocketTransport.best();
         Sockets sockets = new Sockets(transport.newIoHandlers(), transport.serverSocket(), transport.socket());
-        return new TransportSettings(host, port, sockets, raftSecurity());
+        return new TransportSettings(host, port, sockets, raftSecurity(limitCounters), limitCounters);
     }
 
-    private Optional<Security> raftSecurity() {
+    private Optional<Security> raftSecurity(LimitCounters limitCounters) {
         return identity == null
                 ? Optional.empty()
                 : Optional.of(new Security(
-                        newServerContext(Port.RAFT), newContext(Port.RAFT, Role.CLIENT), new TlsHandshakeQuota()));
+                        newServerContext(Port.RAFT),
+                        newContext(Port.RAFT, Role.CLIENT),
+                        new TlsHandshakeQuota(limitCounters)));
     }
 
     private SslContext newServerContext(Port port) {

@@ -6,13 +6,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.security.AddressLimitKey;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.raftsm.transport.TransportSettings;
 import java.net.InetAddress;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the unfinished TLS handshakes at one port, so that unauthenticated peers cannot take all file descriptors. Thread-safe.
@@ -24,18 +23,23 @@ import org.slf4j.LoggerFactory;
 final class TlsHandshakeQuota implements TransportSettings.Quota {
     static final int HANDSHAKES_MAX = 1_000;
 
-    private static final Logger log = LoggerFactory.getLogger(TlsHandshakeQuota.class);
-    private static final RateLimitedLogger REFUSALS = new RateLimitedLogger(log::warn);
-
     /** A flood can bring connections faster than the event loops begin and close their handshakes. */
     private final Semaphore sockets = new Semaphore(2 * HANDSHAKES_MAX);
 
     private final ConnectionSlots unfinished = new ConnectionSlots(HANDSHAKES_MAX, Long.MAX_VALUE);
+    private final LimitCounters limitCounters;
+
+    TlsHandshakeQuota(LimitCounters limitCounters) {
+        this.limitCounters = limitCounters;
+    }
 
     @Override
     public boolean tryAcquire(Channel connection, InetAddress from) {
         if (!sockets.tryAcquire()) {
-            REFUSALS.write("refused a connection to a port for other nodes from {}, because too many arrive", from);
+            limitCounters.record(
+                    Limit.PEER_CONNECTIONS,
+                    "refused a connection to a port for other nodes from {}, because too many arrive",
+                    from);
             return false;
         }
         Handshake handshake = new Handshake(connection, from);
@@ -82,7 +86,8 @@ final class TlsHandshakeQuota implements TransportSettings.Quota {
 
         private void abort() {
             if (!hasEnded) {
-                REFUSALS.write(
+                limitCounters.record(
+                        Limit.PEER_CONNECTIONS,
                         "closed a connection to a port for other nodes from {}, because too many TLS handshakes are unfinished",
                         from);
                 connection.close();

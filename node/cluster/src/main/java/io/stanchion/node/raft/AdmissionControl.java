@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Refusal;
+import java.util.Objects;
 
 /**
  * Decides which requests are refused: when they arrive, and when they have waited too long. A refused request is certainly not stored, unless
@@ -16,11 +17,14 @@ final class AdmissionControl {
     private final BatchSettings settings;
     private final ProposalQueue waiting;
     private final ProposalMemoryQuota memory;
+    private final RefusalRecorder refusals;
 
     private volatile Refusal.Code publishRefusal = Refusal.Code.NONE;
     private volatile StoreAdmissionPolicy store = StoreAdmissionPolicy.NONE;
 
-    AdmissionControl(BatchSettings settings, ProposalQueue waiting, ProposalMemoryQuota memory) {
+    AdmissionControl(
+            BatchSettings settings, ProposalQueue waiting, ProposalMemoryQuota memory, RefusalRecorder refusals) {
+        this.refusals = refusals;
         this.settings = settings;
         this.waiting = waiting;
         this.memory = memory;
@@ -44,11 +48,11 @@ final class AdmissionControl {
     boolean tryAdmit(ProposalItem item) {
         Refusal.Code never = item.bytes() > ProposalItem.BYTES_MAX ? Refusal.Code.TOO_LARGE : item.refusalBy(store);
         if (never != Refusal.Code.NONE) {
-            item.refuse(Refusals.of(never));
+            refuse(item, Refusals.of(never));
             return false;
         }
         if (memory.isOverrunBy(item)) {
-            item.refuse(OVERLOADED);
+            refuse(item, OVERLOADED);
             return false;
         }
         return true;
@@ -69,9 +73,16 @@ final class AdmissionControl {
         for (ProposalItem item = waiting.takeOlderThan(nanosMax, now);
                 item != null;
                 item = waiting.takeOlderThan(nanosMax, now)) {
-            item.refuse(item.isClientRequest() ? causeOfDelay(sender, now) : NO_LEADER);
+            refuse(item, item.isClientRequest() ? causeOfDelay(sender, now) : NO_LEADER);
             memory.release(item.bufferedBytes());
         }
+    }
+
+    void refuse(ProposalItem item, Refusal reason) {
+        if (item.isClientRequest() && !(item instanceof ProposalItem.Chunk)) {
+            refusals.onRefusal(Objects.requireNonNullElse(item.account(), ""), reason);
+        }
+        item.refuse(reason);
     }
 
     private Refusal causeOfDelay(BatchSender sender, long now) {

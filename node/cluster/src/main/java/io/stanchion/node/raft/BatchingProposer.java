@@ -5,6 +5,7 @@ import io.stanchion.gateway.service.AppendableMessage;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
 import io.stanchion.proto.LargeMessageUpload;
@@ -38,7 +39,8 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     private final CombiningExecutor thread;
     private final Runnable help;
 
-    private final ProposalQueue waiting = new ProposalQueue();
+    private final ProposalQueue waiting;
+    private final RefusalRecorder refusals;
     private final ProposalMemoryQuota memory;
     private final AdmissionControl admission;
     private final GroupCommit groupCommit;
@@ -60,11 +62,14 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             BatchSettings settings,
             BatchSubmitter submitter,
             LongSupplier nanoTime,
-            BiConsumer<String, Throwable> onFault) {
+            BiConsumer<String, Throwable> onFault,
+            LimitCounters limitCounters) {
+        this.waiting = new ProposalQueue(limitCounters);
+        this.refusals = new RefusalRecorder(limitCounters);
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.memory = new ProposalMemoryQuota(settings, waiting);
-        this.admission = new AdmissionControl(settings, waiting, memory);
+        this.memory = new ProposalMemoryQuota(settings, waiting, limitCounters);
+        this.admission = new AdmissionControl(settings, waiting, memory, refusals);
         this.groupCommit = new GroupCommit(settings, waiting);
         this.sender = new BatchSender(gateway, incarnation, settings, submitter, nanoTime, this::onAnswer);
         this.thread = new CombiningExecutor(
@@ -105,12 +110,13 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
     }
 
     private void enqueueMessage(AppendableMessage publication) {
+        ProposalItem item = new ProposalItem.Publish(publication, nanoTime.getAsLong());
         Refusal.Code refusal = publishRefusal();
-        if (refusal != Refusal.Code.NONE) {
-            publication.onRefused(Refusals.of(refusal));
-            return;
+        if (refusal == Refusal.Code.NONE) {
+            enqueue(item);
+        } else {
+            admission.refuse(item, Refusals.of(refusal));
         }
-        enqueue(new ProposalItem.Publish(publication, nanoTime.getAsLong()));
     }
 
     /**
@@ -282,6 +288,7 @@ public final class BatchingProposer implements StreamLog, AutoCloseable {
             if (maySend) {
                 send(); // the next batch is sent while this one's publishers are answered
             }
+            batch.recordRefusals(refusals);
             batch.complete();
             memory.release(batch.bufferedBytes());
             any = true;

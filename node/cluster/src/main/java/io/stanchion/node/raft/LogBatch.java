@@ -9,12 +9,14 @@ import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.stream.PublishProto;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,10 @@ final class LogBatch {
     private static final Refusal COMMIT_UNKNOWN = Refusals.of(Refusal.Code.DATABASE_COMMIT_UNKNOWN);
 
     private final List<BatchPart> parts = new ArrayList<>();
+
+    /** The account of each part. */
+    private final List<String> accounts = new ArrayList<>();
+
     private final Map<String, ChannelAppendBuilder> openRuns = new LinkedHashMap<>();
     private final Map<String, StreamAppendBuilder> openStreamRuns = new HashMap<>();
 
@@ -63,6 +69,9 @@ final class LogBatch {
         } else if (item instanceof ProposalItem.Command command) {
             endRuns();
             parts.add(new BatchPart.Whole(command));
+        }
+        if (accounts.size() < parts.size()) {
+            accounts.add(Objects.requireNonNullElse(item.account(), ""));
         }
     }
 
@@ -272,6 +281,13 @@ final class LogBatch {
     /** How long each command has taken to apply; empty if that is not known. */
     List<Integer> applyMicros() {
         return reply == null ? List.of() : reply.getApplyMicrosList();
+    }
+
+    void recordRefusals(RefusalRecorder refusals) {
+        List<ReplyProto> replies = reply == null ? List.of() : reply.getRepliesList();
+        for (int i = 0; i < Math.min(replies.size(), accounts.size()); i++) {
+            refusals.onReply(accounts.get(i), replies.get(i));
+        }
     }
 
     /** Passes each part its reply. */

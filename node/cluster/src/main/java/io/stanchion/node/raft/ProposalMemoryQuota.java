@@ -1,5 +1,7 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,6 +19,7 @@ public final class ProposalMemoryQuota {
     private static final int EXEMPT_PART = 32;
 
     private final BatchSettings settings;
+    private final LimitCounters limitCounters;
     private final ProposalQueue waiting;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean saturated = new AtomicBoolean();
@@ -25,9 +28,10 @@ public final class ProposalMemoryQuota {
     /** The accounts that are not exempt; null for all. */
     private final AtomicReference<@Nullable Set<String>> heavy = new AtomicReference<>();
 
-    ProposalMemoryQuota(BatchSettings settings, ProposalQueue waiting) {
+    ProposalMemoryQuota(BatchSettings settings, ProposalQueue waiting, LimitCounters limitCounters) {
         this.settings = settings;
         this.waiting = waiting;
+        this.limitCounters = limitCounters;
     }
 
     long bytes() {
@@ -59,7 +63,9 @@ public final class ProposalMemoryQuota {
 
     void add(long addedBytes) {
         if (memoryBytesAfter(addedBytes) > settings.bufferedBytesMax()) {
-            saturated.set(true);
+            if (!saturated.getAndSet(true)) {
+                limitCounters.record(Limit.LOG_QUEUE, "the queue of the log is full, so heavy publishers are paused");
+            }
             release(0); // all work may have been done meanwhile, and no later event would release the sockets
         }
     }

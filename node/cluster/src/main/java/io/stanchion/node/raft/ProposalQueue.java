@@ -1,6 +1,8 @@
 package io.stanchion.node.raft;
 
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -43,6 +45,7 @@ final class ProposalQueue {
 
     private final AtomicLong bytes = new AtomicLong();
     private final int hashFactor;
+    private final LimitCounters limitCounters;
 
     // Owned by the consuming thread
     private long delayableTaken;
@@ -62,6 +65,7 @@ final class ProposalQueue {
         private PerClientQueues flows = new PerClientQueues(hashFactor);
         private long creditBytes = QUANTUM_BYTES;
         private long memoryBytes;
+        private boolean isPaused;
 
         /** The queued commands by their {@link ProposalItem.Command#orderedStream stream}, oldest first. */
         private final Map<String, Deque<ProposalItem>> commandsByStream = new HashMap<>();
@@ -69,15 +73,28 @@ final class ProposalQueue {
         Share(String account) {
             this.account = account;
         }
+
+        /** Whether the queued work must wait for the window. Records the start of a pause. */
+        boolean checkPaused() {
+            boolean wasPaused = isPaused;
+            isPaused = window.isFull();
+            if (isPaused && !wasPaused) {
+                limitCounters.record(
+                        Limit.APPLY_TIME, "requests wait until earlier ones are applied account={}", account);
+            }
+            return isPaused;
+        }
     }
 
-    ProposalQueue() {
-        this(ThreadLocalRandom.current().nextInt() | 1); // a client cannot choose which clients share its flow
+    ProposalQueue(LimitCounters limitCounters) {
+        // A client cannot choose which clients share its flow.
+        this(ThreadLocalRandom.current().nextInt() | 1, limitCounters);
     }
 
     /** @param hashFactor an odd number; it decides which clients share a flow */
-    ProposalQueue(int hashFactor) {
+    ProposalQueue(int hashFactor, LimitCounters limitCounters) {
         this.hashFactor = hashFactor;
+        this.limitCounters = limitCounters;
         ofServer = new Share("");
         peeked = ofServer;
     }
@@ -157,7 +174,7 @@ final class ProposalQueue {
         int passed = 0;
         while (passed < turns.size()) {
             peeked = turns.element();
-            ProposalItem item = peeked.window.isFull() ? null : next.apply(peeked.flows);
+            ProposalItem item = peeked.checkPaused() ? null : next.apply(peeked.flows);
             if (item == null || isBehindCommand(peeked.account, item)) {
                 passed++;
             } else if (peeked.creditBytes > 0) {

@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.storage.CorruptDataException;
@@ -66,6 +67,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     public static final long SILENT_MILLIS = 1_000;
 
     private final RaftSettings settings;
+    private final LimitCounters limitCounters;
     private final DataDirectory data;
     private final StanchionStateMachine machine;
     private final Function<String, NodeStats> peerStats;
@@ -89,10 +91,12 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             DataDirectory data,
             StanchionStateMachine machine,
             Function<String, NodeStats> stats,
-            PeerTls tls) {
+            PeerTls tls,
+            LimitCounters limitCounters) {
         this.settings = settings;
         this.peerStats = stats;
         this.tls = tls;
+        this.limitCounters = limitCounters;
         this.data = data;
         this.machine = machine;
         this.readiness = new ReplicaReadiness(machine::appliedIndex);
@@ -115,7 +119,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                         .toList()
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
-        TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort())
+        TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort(), limitCounters)
                 .guardedBy(new LostCommitGuard(data.marks(), onLoss));
         if (settings.isLasting()) {
             data.log().storeMarks();

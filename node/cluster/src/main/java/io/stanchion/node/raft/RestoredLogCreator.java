@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.storage.DataDirectory;
@@ -61,7 +62,8 @@ public final class RestoredLogCreator {
                 },
                 () -> false,
                 () -> {}));
-        try (RaftNode raft = new RaftNode(settings, data, machine, nodeId -> NodeStats.UNKNOWN, tls)) {
+        try (RaftNode raft =
+                new RaftNode(settings, data, machine, nodeId -> NodeStats.UNKNOWN, tls, new LimitCounters())) {
             raft.start(true, loss -> listener.onFault(String.valueOf(loss.getMessage()), loss));
             long deadline = System.nanoTime() + TIMEOUT_NANOS;
             while (!raft.isLeaderReady() || !raft.isGroupCommitted() || raft.appliedIndex() <= end.index()) {

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.NextHop;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.jetstream.CatalogBarrier;
 import io.stanchion.proto.jetstream.ConsumerReply;
@@ -112,7 +114,8 @@ class CallsTest {
                     () -> applied,
                     () -> announcedCommits++,
                     manual,
-                    () -> nowMillis * 1_000_000);
+                    () -> nowMillis * 1_000_000,
+                    new LimitCounters());
             LeaderCallEndpoint endpoint = new LeaderCallEndpoint(context, this::onStanAcks, 10_000, 1);
             this.server = endpoint.server();
             this.forwarder = endpoint.forwarder();
@@ -344,6 +347,7 @@ class CallsTest {
         assertThat(b.receivedReplies).hasSizeBetween(1_000, 100_000);
         assertThat(b.receivedReplies.stream().filter(reply -> reply.getReply().hasRead()))
                 .hasSize((int) (ReplyOutbox.BACKLOG_BYTES_MAX / replyBytes));
+        assertThat(a.context.limitCounters().count(Limit.LEADER_REPLIES)).isPositive();
     }
 
     @Test
@@ -407,6 +411,7 @@ class CallsTest {
         assertThat(answeredBy()).containsExactly("a");
         b.call(ACKS);
         assertThat(a.received).endsWith(ACKS.getConsumer());
+        assertThat(b.context.limitCounters().count(Limit.LEADER_CALLS)).isBetween(81L, 100L);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.stanchion.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.config.ScrubConfig;
 import io.stanchion.node.peer.NodeStats;
@@ -112,8 +113,15 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
                 new StaleCheckpointGuard(this::pull, this, data, this),
                 () -> false,
                 () -> raft.takeSnapshot()));
-        raft = new RaftNode(settings, data, machine, other -> peerStats.getOrDefault(other, CAUGHT_UP), PeerTls.OFF);
-        log = new BatchingProposer(id, data, BatchSettings.DEFAULTS, raft, System::nanoTime, this::onFault);
+        raft = new RaftNode(
+                settings,
+                data,
+                machine,
+                other -> peerStats.getOrDefault(other, CAUGHT_UP),
+                PeerTls.OFF,
+                new LimitCounters());
+        log = new BatchingProposer(
+                id, data, BatchSettings.DEFAULTS, raft, System::nanoTime, this::onFault, new LimitCounters());
         running = true;
         group.put(id, this);
         try {

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallTransport;
@@ -41,7 +42,16 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
             new Object());
     private final Router router = new Router();
     private final LeaderCallContext context = new LeaderCallContext(
-            "a", this, () -> "b", () -> 1, voters -> false, () -> 0, () -> {}, (millis, task) -> () -> {}, () -> 0);
+            "a",
+            this,
+            () -> "b",
+            () -> 1,
+            voters -> false,
+            () -> 0,
+            () -> {},
+            (millis, task) -> () -> {},
+            () -> 0,
+            new LimitCounters());
     private final AckForwarder forwarder = new AckForwarder(
             new LeaderCallEndpoint(context, (gateway, acks, onCommitted) -> false, 0, 1),
             this,

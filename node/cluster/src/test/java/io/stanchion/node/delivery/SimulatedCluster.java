@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.LeaderCallEndpoint;
@@ -279,7 +280,8 @@ final class SimulatedCluster implements DeliveryGateways {
                     () -> 0,
                     () -> {},
                     this,
-                    () -> now);
+                    () -> now,
+                    new LimitCounters());
             return new LeaderCallEndpoint(context, this::onAcks, 0, now);
         }
 

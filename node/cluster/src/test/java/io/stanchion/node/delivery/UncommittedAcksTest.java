@@ -7,6 +7,8 @@ import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -27,6 +29,7 @@ class UncommittedAcksTest {
     private boolean isLeaderKnown = true;
     private final Router router = new Router();
     private final PrefetchBuffers prefetchBuffers = new PrefetchBuffers(account -> router, () -> 0);
+    private final LimitCounters limitCounters = new LimitCounters();
     private final UncommittedAcks book = new UncommittedAcks(
             new UncommittedAcks.LeaderPath() {
                 @Override
@@ -51,7 +54,8 @@ class UncommittedAcksTest {
                     queued.clear();
                 }
             },
-            prefetchBuffers);
+            prefetchBuffers,
+            limitCounters);
 
     private void runTasks() {
         List<Runnable> due = List.copyOf(tasks);
@@ -183,6 +187,7 @@ class UncommittedAcksTest {
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(1L, 1L);
         book.answerNewLeader(2);
         assertThat(sent.get(0).getSerializedSize()).isLessThan(UncommittedAcks.OPEN_BYTES_MAX);
+        assertThat(limitCounters.count(Limit.UNCOMMITTED_ACKS)).isPositive();
     }
 
     @Test

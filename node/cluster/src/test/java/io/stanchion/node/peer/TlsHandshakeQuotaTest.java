@@ -4,6 +4,8 @@ import static io.stanchion.node.peer.TlsHandshakeQuota.HANDSHAKES_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -12,7 +14,8 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class TlsHandshakeQuotaTest {
-    private final TlsHandshakeQuota quota = new TlsHandshakeQuota();
+    private final LimitCounters limitCounters = new LimitCounters();
+    private final TlsHandshakeQuota quota = new TlsHandshakeQuota(limitCounters);
 
     @Test
     void shouldAdmitANodeAtTheAddressOfAStrangerWhoHoldsAllHandshakes() throws Exception {
@@ -29,6 +32,7 @@ class TlsHandshakeQuotaTest {
         List<EmbeddedChannel> unauthenticated = connect(HANDSHAKES_MAX + 10, TlsHandshakeQuotaTest::address);
 
         assertThat(unauthenticated).filteredOn(each -> !isOpen(each)).isEqualTo(unauthenticated.subList(0, 10));
+        assertThat(limitCounters.count(Limit.PEER_CONNECTIONS)).isPositive();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,8 @@ class BatchingProposerTest {
                 BatchSettings.DEFAULTS,
                 submitter,
                 System::nanoTime,
-                (what, cause) -> fault.set(cause))) {
+                (what, cause) -> fault.set(cause),
+                new LimitCounters())) {
             log.start();
             CountDownLatch answers = new CountDownLatch(THREADS * MESSAGES);
             log.append(ReplicatedLog.NO_CHANNEL, Commands.openSession("me"), reply -> {});

@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,13 +9,14 @@ abstract class LogFixture {
     static final long MILLI = 1_000_000L;
     static final long SECOND = 1_000 * MILLI;
 
+    final LimitCounters limitCounters = new LimitCounters();
     final ManualBatchSubmitter leader = new ManualBatchSubmitter();
     final TestIncarnation incarnation = new TestIncarnation(4);
     long now = 77 * SECOND;
     BatchingProposer log = newLog(new BatchSettings(1_000, 10, 3, 0, 10_000, 25_000, false, 32 << 20));
 
     BatchingProposer newLog(BatchSettings settings) {
-        return new BatchingProposer("a", incarnation, settings, leader, () -> now, (what, cause) -> {});
+        return new BatchingProposer("a", incarnation, settings, leader, () -> now, (what, cause) -> {}, limitCounters);
     }
 
     TestPublication publish(String text) {

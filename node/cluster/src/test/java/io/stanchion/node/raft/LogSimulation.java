@@ -3,6 +3,7 @@ package io.stanchion.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.proto.command.ReplyProto;
 import java.util.ArrayList;
@@ -68,7 +69,13 @@ final class LogSimulation {
                 false,
                 32 << 20);
         log = new BatchingProposer(
-                "a", new TestIncarnation(1), settings, cluster, cluster::now, (what, fault) -> faults.add(fault));
+                "a",
+                new TestIncarnation(1),
+                settings,
+                cluster,
+                cluster::now,
+                (what, fault) -> faults.add(fault),
+                new LimitCounters());
     }
 
     void run() {

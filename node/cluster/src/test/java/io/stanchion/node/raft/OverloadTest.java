@@ -3,6 +3,7 @@ package io.stanchion.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.command.ReplyProto;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ class OverloadTest extends LogFixture {
             log.append(ReplicatedLog.NO_CHANNEL, Commands.openSession("new" + i), replies::add);
         }
         assertThat(replies).isEmpty();
+        assertThat(limitCounters.count(Limit.LOG_OVERLOAD)).isPositive();
     }
 
     @Test
@@ -86,5 +88,6 @@ class OverloadTest extends LogFixture {
             turn();
         }
         assertThat(all.get(9).answers).containsExactly(OVERLOADED);
+        assertThat(limitCounters.count(Limit.LOG_OVERLOAD)).isPositive();
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.SubscribeProto;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ class ProposalQueueTest {
     private static final long NOW = 0;
 
     /** The clients of these tests share no flows with this factor. */
-    private final ProposalQueue queue = new ProposalQueue(0x9E3779B9);
+    private final ProposalQueue queue = new ProposalQueue(0x9E3779B9, new LimitCounters());
 
     private static ProposalItem subscribe(long queuedNanos) {
         CommandProto command = CommandProto.newBuilder()

@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.CommandProto;
@@ -66,6 +67,7 @@ class SlowAccountTest extends LogFixture {
 
         assertThat(inFlightOf("EVE")).isEqualTo(2);
         assertThat(inFlightOf("ANN")).isEqualTo(2_998);
+        assertThat(limitCounters.count(Limit.APPLY_TIME)).isPositive();
     }
 
     @Test
@@ -174,5 +176,6 @@ class SlowAccountTest extends LogFixture {
         assertThat(log.memory().isExempt("EVE")).isFalse();
         assertThat(log.memory().isExempt("ANN")).isTrue();
         assertThat(exemptions).hasValue(1);
+        assertThat(limitCounters.count(Limit.LOG_QUEUE)).isOne();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
@@ -233,7 +234,7 @@ class StreamAppendBuilderTest {
 
     @Test
     void shouldKeepAMessageBehindAThrottledPurgeOfItsStream() {
-        ProposalQueue queue = new ProposalQueue();
+        ProposalQueue queue = new ProposalQueue(new LimitCounters());
         CommandProto.Builder command = CommandProto.newBuilder();
         command.getStreamBuilder().setAccount("A").setName("S").setPurge(PurgeProto.getDefaultInstance());
         ProposalItem purge = new ProposalItem.Command("", command.build(), false, 1, reply -> {});

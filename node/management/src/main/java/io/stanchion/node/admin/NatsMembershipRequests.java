@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.Limit;
 import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.node.audit.AuditLog;
 import io.stanchion.node.peer.AdminCalls;
@@ -111,7 +112,11 @@ public final class NatsMembershipRequests implements AutoCloseable {
         try {
             thread.execute(() -> reply(reply, what, refusal(who, what, nodeId, change)));
         } catch (RejectedExecutionException e) {
-            REFUSALS.write("too many requests to change the group, or this node is stopping: {}", what);
+            bus.limitCounters()
+                    .record(
+                            Limit.SYSTEM_REQUESTS,
+                            "too many requests to change the group, or this node is stopping: {}",
+                            what);
         }
     }
 

@@ -129,6 +129,7 @@ final class AdminApiAuthorizer {
             throw new DeniedException(MonitorResponse.UNAUTHORIZED, "log in as a user from http_admins (HTTP Basic)");
         }
         if (loginThrottle.areTooMany(request.client())) {
+            loginThrottle.onRefused(request.client());
             throw new DeniedException(
                     MonitorResponse.TOO_MANY_REQUESTS,
                     "too many wrong logins from " + request.client().getHostAddress() + "; try again in a few seconds");

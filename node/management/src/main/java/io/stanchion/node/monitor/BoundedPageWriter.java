@@ -1,5 +1,7 @@
 package io.stanchion.node.monitor;
 
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.io.Writer;
@@ -12,6 +14,7 @@ final class BoundedPageWriter extends Writer {
     private static final int COPIES = 4;
 
     private final long bytesMax;
+    private final LimitCounters limitCounters;
     private final List<String> parts = new ArrayList<>();
     private long chars;
 
@@ -24,6 +27,7 @@ final class BoundedPageWriter extends Writer {
 
     BoundedPageWriter(MemoryPlan plan) {
         this.bytesMax = plan.bytes(MemoryPool.MONITORING_PAGES) / COPIES;
+        this.limitCounters = plan.limitCounters();
     }
 
     long bytesMax() {
@@ -40,6 +44,7 @@ final class BoundedPageWriter extends Writer {
         }
         chars += length;
         if (chars * bytesPerChar > bytesMax) {
+            limitCounters.record(Limit.HTTP_MEMORY, "refused a monitoring page of more than {} bytes", bytesMax);
             throw new TooLargeException();
         }
         parts.add(new String(buffer, offset, length));

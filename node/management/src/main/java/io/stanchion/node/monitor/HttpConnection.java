@@ -147,7 +147,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         } catch (BadQueryException e) {
             send(ctx, response(MonitorResponse.text(MonitorResponse.BAD_REQUEST, "text/plain", e.reason())));
         } catch (RejectedExecutionException e) {
-            ctx.close(); // the server is being closed, or too many wait for this page
+            idle.reject(ctx);
         }
     }
 

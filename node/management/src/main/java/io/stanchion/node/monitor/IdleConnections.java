@@ -1,6 +1,8 @@
 package io.stanchion.node.monitor;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPool;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,10 +24,16 @@ final class IdleConnections {
     /** In the order in which the server began to wait. */
     private final Set<ChannelHandlerContext> waiting = new LinkedHashSet<>();
 
+    private final LimitCounters limitCounters;
+
     /** The sizes of the unread answers, in the same order. */
     private final Map<ChannelHandlerContext, Integer> answers = new LinkedHashMap<>();
 
     private long answerBytes;
+
+    IdleConnections(LimitCounters limitCounters) {
+        this.limitCounters = limitCounters;
+    }
 
     void begin(ChannelHandlerContext connection) {
         end(connection);
@@ -49,14 +57,24 @@ final class IdleConnections {
             return;
         }
         while (!answers.isEmpty() && answerBytes + bytes > ANSWER_BYTES_MAX) {
+            limitCounters.record(Limit.HTTP_MEMORY, "closed a monitoring connection that has not read its answer");
             close(answers.keySet().iterator().next());
         }
         answers.put(connection, bytes);
         answerBytes += bytes;
     }
 
-    /** Returns false if every connection is being served. */
+    /** Closes a connection whose request finds the queue for its page full. */
+    void reject(ChannelHandlerContext connection) {
+        limitCounters.record(
+                Limit.HTTP_CONNECTIONS,
+                "closed a monitoring connection: too many requests wait, or this node is stopping");
+        close(connection);
+    }
+
+    /** Returns false if every connection is being served. The caller then closes the new one. */
     boolean closeOne() {
+        limitCounters.record(Limit.HTTP_CONNECTIONS, "closed a monitoring connection, because too many are open");
         if (waiting.isEmpty()) {
             return false;
         }

@@ -1,6 +1,8 @@
 package io.stanchion.node.monitor;
 
 import io.stanchion.gateway.security.AddressLimitKey;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,6 +21,7 @@ final class LoginThrottle {
     private static final int ADDRESSES_MAX = 10_000;
 
     private final LongSupplier nanoTime;
+    private final LimitCounters limitCounters;
     private final Object lock = new Object();
 
     /** When the last wrong login from an {@link AddressLimitKey} ceases to count. The one that failed longest ago comes first. Guarded by the lock. */
@@ -32,8 +35,14 @@ final class LoginThrottle {
     };
 
     /** @param nanoTime a monotonic clock, as System.nanoTime */
-    LoginThrottle(LongSupplier nanoTime) {
+    LoginThrottle(LongSupplier nanoTime, LimitCounters limitCounters) {
         this.nanoTime = nanoTime;
+        this.limitCounters = limitCounters;
+    }
+
+    void onRefused(InetAddress client) {
+        limitCounters.record(
+                Limit.HTTP_LOGINS, "refused a login from {} after too many wrong ones", client.getHostAddress());
     }
 
     boolean areTooMany(InetAddress client) {

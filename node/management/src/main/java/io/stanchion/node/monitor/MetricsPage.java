@@ -241,10 +241,6 @@ final class MetricsPage {
                 "1 if another server claims a channel of this partition",
                 () -> node.streaming().isOverlapping() ? 1 : 0);
         counter(
-                "stanchion_streaming_ignored_acks",
-                "Acks that were not recorded for lack of memory; their messages are redelivered",
-                () -> node.streaming().ignoredAcks());
-        counter(
                 "stanchion_streaming_published_messages",
                 "Messages published through this node",
                 () -> node.streaming().messagesIn());

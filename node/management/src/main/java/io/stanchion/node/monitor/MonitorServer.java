@@ -18,6 +18,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.stanchion.gateway.net.BindFailedException;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.thread.Threads;
@@ -53,8 +54,8 @@ public final class MonitorServer implements AutoCloseable {
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, Threads.numberedDaemons("monitor-io"), NioIoHandler.newFactory());
     private final ChannelGroup sockets = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final IdleConnections idle = new IdleConnections();
-    private final HttpRequestMemoryQuota memory = new HttpRequestMemoryQuota();
+    private final IdleConnections idle;
+    private final HttpRequestMemoryQuota memory;
     private final PageThreads threads = new PageThreads(CONNECTIONS_MAX);
 
     /** Called for each connection, because a reload may have changed the certificate. Returns null for plain HTTP. */
@@ -91,7 +92,11 @@ public final class MonitorServer implements AutoCloseable {
             InstantSource clock,
             Function<AdminRequest, AdminReply> operator)
             throws IOException {
-        this.api = new AdminApi(monitor.basePath(), node::admin, new LoginThrottle(System::nanoTime), operator);
+        LimitCounters limitCounters = nodeInfo.memory().limitCounters();
+        this.idle = new IdleConnections(limitCounters);
+        this.memory = new HttpRequestMemoryQuota(limitCounters);
+        this.api = new AdminApi(
+                monitor.basePath(), node::admin, new LoginThrottle(System::nanoTime, limitCounters), operator);
         this.tls = monitor.secure() ? node::tls : () -> null;
         try {
             this.listener = bind(monitor);
@@ -129,7 +134,6 @@ public final class MonitorServer implements AutoCloseable {
 
     private void open(Channel socket) {
         if (sockets.size() >= CONNECTIONS_MAX && !idle.closeOne()) {
-            log.debug("more than {} monitoring connections, closing {}", CONNECTIONS_MAX, socket.remoteAddress());
             socket.close();
             return;
         }

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.Limit;
 import io.stanchion.thread.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.Queue;
@@ -19,12 +20,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The subscriptions in the system account for requests about JWTs, and the one thread that serves them in order. Thread-safe. */
 final class ClaimEndpoints implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ClaimEndpoints.class);
 
     /** Further requests get no answer, so that a client cannot fill the memory with them. */
     private static final int WAITING_MAX = 256;
@@ -77,7 +75,11 @@ final class ClaimEndpoints implements AutoCloseable {
         try {
             thread.execute(() -> task.run(subject, body, reply));
         } catch (RejectedExecutionException e) {
-            log.warn("{} is not answered: too many requests wait, or this node is stopping", subject);
+            system.limitCounters()
+                    .record(
+                            Limit.SYSTEM_REQUESTS,
+                            "{} is not answered: too many requests wait, or this node is stopping",
+                            subject);
         }
         return true;
     }

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.Limit;
 import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.thread.Threads;
 import java.util.List;
@@ -80,7 +81,13 @@ final class RequestDispatcher implements AutoCloseable {
             threads.execute(
                     account.name(), user, () -> reply(account.router(), inbox, answer(service, subject, user, body)));
         } else {
-            log.debug("no answer to {}: too many requests of account {} wait", subject, account.name());
+            account.router()
+                    .limitCounters()
+                    .record(
+                            Limit.SYSTEM_REQUESTS,
+                            "no answer to {}: too many requests of account {} wait",
+                            subject,
+                            account.name());
         }
         return true;
     }

@@ -9,6 +9,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
@@ -35,6 +37,7 @@ class AdminApiTest {
     private static final AdminConfig HASHED = admins(
             User.withPassword("ann", Password.of("$2a$11$2Z.OInpzc5ce1v8dzlqSleEEhkptpPJMIphHw9CkSsy.67dFqG1.S")));
 
+    private final LimitCounters limitCounters = new LimitCounters();
     private final List<AdminRequest> passedOn = new ArrayList<>();
     private AdminReply reply =
             AdminReply.newBuilder().addParagraphs("done").setNodeId("a").build();
@@ -50,7 +53,7 @@ class AdminApiTest {
     }
 
     private AdminApi newApi(AdminConfig admin) {
-        return new AdminApi("", () -> admin, new LoginThrottle(() -> 0), request -> {
+        return new AdminApi("", () -> admin, new LoginThrottle(() -> 0, limitCounters), request -> {
             passedOn.add(request);
             return reply;
         });
@@ -122,6 +125,7 @@ class AdminApiTest {
         assertThat(refusal.body()).contains("too many wrong logins from 10.0.0.9; try again in a few seconds");
         assertThat(ask(api, HERE, HttpMethod.GET, "whoami", as("admin:secret")).status())
                 .isEqualTo(200);
+        assertThat(limitCounters.count(Limit.HTTP_LOGINS)).isPositive();
     }
 
     @Test

@@ -10,6 +10,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,8 @@ class HttpDecoderFlowControlTest {
     private static final String CHUNKED = "POST /api/purge HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n";
     private static final String LARGE = GET + "cookie: " + "x".repeat(60_000) + "\r\n";
 
-    private final HttpRequestMemoryQuota memory = new HttpRequestMemoryQuota();
+    private final LimitCounters limitCounters = new LimitCounters();
+    private final HttpRequestMemoryQuota memory = new HttpRequestMemoryQuota(limitCounters);
     private final List<Client> clients = new ArrayList<>();
 
     /** Notes the path of each request, and the status of each refusal. */
@@ -115,5 +118,6 @@ class HttpDecoderFlowControlTest {
                 .containsExactly("/varz");
         disconnectAll();
         assertThat(connect().send(LARGE + "\r\n").seen).containsExactly("/varz");
+        assertThat(limitCounters.count(Limit.HTTP_MEMORY)).isPositive();
     }
 }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import org.junit.jupiter.api.Test;
 
 class IdleConnectionsTest {
     private static final int HALF = IdleConnections.ANSWER_BYTES_MAX / 2;
 
-    private final IdleConnections idle = new IdleConnections();
+    private final LimitCounters limitCounters = new LimitCounters();
+    private final IdleConnections idle = new IdleConnections(limitCounters);
 
     @Test
     void shouldCloseTheConnectionWithTheOldestUnreadAnswerWhenAnswersTakeTooMuchMemory() {
@@ -24,6 +27,7 @@ class IdleConnectionsTest {
         assertThat(oldest.channel().isOpen()).isFalse();
         assertThat(new ChannelHandlerContext[] {hasRead, second, newest})
                 .allMatch(each -> each.channel().isOpen());
+        assertThat(limitCounters.count(Limit.HTTP_MEMORY)).isPositive();
     }
 
     @Test
@@ -35,6 +39,7 @@ class IdleConnectionsTest {
 
         assertThat(probe.channel().isOpen()).isTrue();
         assertThat(download.channel().isOpen()).isTrue();
+        assertThat(limitCounters.count(Limit.HTTP_MEMORY)).isZero();
     }
 
     private ChannelHandlerContext answered(int bytes) {

@@ -2,13 +2,14 @@ package io.stanchion.node.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.LimitCounters;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class LoginThrottleTest {
     private long nanos = -5;
-    private final LoginThrottle wrong = new LoginThrottle(() -> nanos);
+    private final LoginThrottle wrong = new LoginThrottle(() -> nanos, new LimitCounters());
 
     private void add(String address, int times) throws Exception {
         for (int i = 0; i < times; i++) {

@@ -79,7 +79,8 @@ final class DeliveryServices {
                 replica.machine()::appliedIndex,
                 replica.raft()::announceCommit,
                 node.timers(),
-                System::nanoTime);
+                System::nanoTime,
+                node.accounts().limitCounters());
     }
 
     private boolean onAcks(String gateway, StanAcks received, Runnable onCommitted) {

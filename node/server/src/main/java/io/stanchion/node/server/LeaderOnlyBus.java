@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.function.BooleanSupplier;
@@ -99,6 +100,11 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
     @Override
     public boolean isConnected() {
         return bus.isConnected();
+    }
+
+    @Override
+    public LimitCounters limitCounters() {
+        return bus.limitCounters();
     }
 
     @Override

@@ -67,13 +67,25 @@ record LocalReplica(
                     "reads from tiered storage",
                     RemoteStorages.open(config.tieredStorage().storage())));
         }
-        RaftNode raft = new RaftNode(ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls());
+        RaftNode raft = new RaftNode(
+                ComponentConfigs.raft(config),
+                storage.data(),
+                machine,
+                links::stats,
+                links.tls(),
+                config.memory().limitCounters());
         closeStack.add("raft", raft, raft::closeForExit);
         String nodeId = config.cluster().nodeId();
         NodeSqlDatabase database = storage.database();
         BatchSubmitter submitter = database.attach(machine, raft);
         BatchingProposer log = new BatchingProposer(
-                nodeId, storage.data(), ComponentConfigs.log(config), submitter, System::nanoTime, reports::onFault);
+                nodeId,
+                storage.data(),
+                ComponentConfigs.log(config),
+                submitter,
+                System::nanoTime,
+                reports::onFault,
+                config.memory().limitCounters());
         log.constrainBy(database.constraints());
         ImportClientGate importWait = new ImportClientGate(
                 config.streaming().waitsForImport(), links::hasPeerAwaitedImport, machine.view()::importPhase, log);

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,11 @@ class LeaderOnlyBusTest {
         @Override
         public boolean isConnected() {
             return false;
+        }
+
+        @Override
+        public LimitCounters limitCounters() {
+            return router.limitCounters();
         }
 
         @Override

@@ -25,6 +25,7 @@ import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.TokenHash;
 import io.stanchion.proto.Wildcards;
@@ -173,7 +174,11 @@ class ArchitectureTest {
                             "io.stanchion.gateway.net..",
                             "io.stanchion.proto..")
                     .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(
-                            Login.class, AuthorizedRecipient.class, Wildcards.class, TokenHash.class))));
+                            Login.class,
+                            AuthorizedRecipient.class,
+                            Wildcards.class,
+                            TokenHash.class,
+                            HeaderBlock.class))));
 
     /** Permissions, limits and filters must agree on what a pattern means. */
     @ArchTest

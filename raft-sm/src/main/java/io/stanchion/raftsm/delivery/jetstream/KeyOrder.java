@@ -225,7 +225,7 @@ final class KeyOrder implements PendingMessages.Listener {
 
     private boolean mayGrant() {
         boolean hasRoom =
-                active() == 0 || (active() < activeMax && member.rangeLimits().available() > 0);
+                active() == 0 || (active() < activeMax && member.rangeLimits().checkRoomForDelivery());
         return resumeNanos == Long.MAX_VALUE
                 && granted < demand() + ahead()
                 && (parts.redeliveries().firstDue() != null || (hasRoom && hasReady()));

@@ -133,7 +133,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     long window() {
         if (!hasAcks()) {
             return Integer.MAX_VALUE;
-        } else if (member.rangeLimits().available() <= 0) {
+        } else if (!member.rangeLimits().checkRoomForDelivery()) {
             return 0;
         }
         return config.getMaxAckPending() > 0

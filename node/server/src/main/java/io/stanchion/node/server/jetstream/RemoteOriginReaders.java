@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.OriginReader;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.SourceNames;
@@ -51,7 +52,8 @@ final class RemoteOriginReaders {
         this.accounts = accounts;
         this.domain = domain;
         this.onDue = onDue;
-        memory = ClientMemoryQuota.forQueuedItems(plan.bytes(MemoryPool.REMOTE_ORIGINS));
+        memory = ClientMemoryQuota.forQueuedItems(plan.bytes(MemoryPool.REMOTE_ORIGINS))
+                .reportingAs(Limit.REMOTE_ORIGIN_MEMORY, plan);
     }
 
     boolean has(long id) {

@@ -8,7 +8,8 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.RepublishSender;
-import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.storage.CorruptDataException;
@@ -22,8 +23,6 @@ import io.stanchion.raftsm.store.WaitingReader;
 import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,19 +38,18 @@ final class Republisher implements AutoCloseable {
     private static final int OVERHEAD_BYTES = 128;
 
     private final JetStreamParts parts;
+    private final LimitCounters limitCounters;
     private final StreamCatalog catalog;
     private final ClientMemoryQuota memory;
     private final FairExecutor threads =
             new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new ConcurrencyLimits(2, 1, 1));
-
-    /** By account, so that the warnings for one account hide none for another. */
-    private final Map<String, RateLimitedLogger> drops = new ConcurrentHashMap<>();
 
     private volatile boolean isLeading;
 
     Republisher(JetStreamParts parts, StreamCatalog catalog, MemoryPlan plan) {
         this.parts = parts;
         this.catalog = catalog;
+        this.limitCounters = plan.limitCounters();
         this.memory = ClientMemoryQuota.forQueuedItems(plan.bytes(MemoryPool.REPUBLISHING));
     }
 
@@ -72,7 +70,7 @@ final class Republisher implements AutoCloseable {
                 memory,
                 ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
         if (!charge.tryResize(bytes)) {
-            onDropped(stored);
+            onDropped(stored, stored.messages().size());
             return;
         }
         // A slice would keep its whole log entry in memory.
@@ -95,7 +93,7 @@ final class Republisher implements AutoCloseable {
             RepublishSender republication = service.newRepublication(stored.config());
             for (MessagesToRepublish.Message message : stored.messages()) {
                 if (!tryPublish(message, republication)) {
-                    onDropped(stored);
+                    onDropped(stored, 1);
                 }
             }
         } catch (RuntimeException e) {
@@ -132,12 +130,13 @@ final class Republisher implements AutoCloseable {
         return reader.readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
     }
 
-    private void onDropped(MessagesToRepublish stored) {
-        drops.computeIfAbsent(stored.account(), account -> new RateLimitedLogger(log::warn))
-                .write(
-                        "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
-                        stored.config().getName(),
-                        stored.account());
+    private void onDropped(MessagesToRepublish stored, int count) {
+        limitCounters.record(
+                Limit.REPUBLISH_MEMORY,
+                count,
+                "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
+                stored.config().getName(),
+                stored.account());
     }
 
     @Override
