@@ -70,20 +70,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Generated code only: nothing here for the linter. -->
-          <failOnWarning>false</failOnWarning>
-          <showWarnings>false</showWarnings>
-          <compilerArgs combine.self="override">
-            <arg>-Xlint:none</arg>
-          </compilerArgs>
-          <annotationProcessorPaths combine.self="override"/>
-          <proc>none</proc>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 </project>
