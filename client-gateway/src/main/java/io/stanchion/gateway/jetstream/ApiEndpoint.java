@@ -81,10 +81,6 @@ enum ApiEndpoint {
         return null;
     }
 
-    String path() {
-        return path;
-    }
-
     /** The field {@code type} of the response. */
     String type() {
         return type;

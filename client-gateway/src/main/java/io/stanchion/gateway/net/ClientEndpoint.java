@@ -50,7 +50,7 @@ final class ClientEndpoint {
                 .toList();
     }
 
-    /** Changes INFO, except for the version and the addresses of the other nodes. */
+    /** Changes INFO, except for the addresses of the other nodes. */
     void change(ServerInfo info, List<String> urls) {
         if (boundPort() == 0 || port.info().lameDuck()) {
             return; // this node is no longer advertised to clients

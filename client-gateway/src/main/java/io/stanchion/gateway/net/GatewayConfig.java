@@ -5,7 +5,6 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.wire.ApiLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param clientAdvertise {@code host} or {@code host:port} that clients are told instead of the bound one; empty for none
  * @param serverName empty for the server's ID
  * @param clusterName the same on all nodes; empty for a single node
- * @param version of the NATS server whose behaviour clients may expect: plain {@code major.minor.patch}
  * @param tracedBytesMax of a message that a trace of the protocol shows; 0 for all
  * @param threads event loops; 0 for one for each processor
  * @param authenticator who may connect
@@ -32,7 +30,6 @@ public record GatewayConfig(
         String clientAdvertise,
         String serverName,
         String clusterName,
-        String version,
         int threads,
         int connectionsMax,
         int tracedBytesMax,
@@ -52,7 +49,6 @@ public record GatewayConfig(
                 "",
                 "",
                 "",
-                ApiLevel.NATS_VERSION,
                 0,
                 CONNECTIONS_MAX,
                 0,
@@ -88,7 +84,6 @@ public record GatewayConfig(
         private String clientAdvertise;
         private String serverName;
         private String clusterName;
-        private final String version;
         private int threads;
         private int connectionsMax;
         private int tracedBytesMax;
@@ -106,7 +101,6 @@ public record GatewayConfig(
             clientAdvertise = from.clientAdvertise;
             serverName = from.serverName;
             clusterName = from.clusterName;
-            version = from.version;
             threads = from.threads;
             connectionsMax = from.connectionsMax;
             tracedBytesMax = from.tracedBytesMax;
@@ -193,7 +187,6 @@ public record GatewayConfig(
                     clientAdvertise,
                     serverName,
                     clusterName,
-                    version,
                     threads,
                     connectionsMax,
                     tracedBytesMax,

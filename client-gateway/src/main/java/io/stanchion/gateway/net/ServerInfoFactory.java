@@ -3,6 +3,7 @@ package io.stanchion.gateway.net;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.util.List;
 
@@ -54,7 +55,7 @@ final class ServerInfoFactory {
         return new ServerInfo(
                 serverId,
                 config.serverName().isEmpty() ? serverId : config.serverName(),
-                config.version(),
+                ApiLevel.NATS_VERSION,
                 advertised.isEmpty() ? host : ClientUrls.hostOf(advertised),
                 advertised.isEmpty() ? port : ClientUrls.portOf(advertised, port),
                 config.limits().payloadMaxBytes(),

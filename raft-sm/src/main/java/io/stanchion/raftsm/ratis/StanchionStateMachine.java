@@ -501,16 +501,6 @@ public final class StanchionStateMachine extends BaseStateMachine {
         return running().feed();
     }
 
-    /** The sequence of the first message of a channel that can be read here; {@link #lastMessage} + 1 if there is none. */
-    long firstMessage(long channelId) {
-        return running().runs().first(channelId);
-    }
-
-    /** The sequence of the last message of a channel that can be read here. */
-    long lastMessage(long channelId) {
-        return running().runs().last(channelId);
-    }
-
     /** Grows with every entry that may have changed state that the digest covers, as long as the same database is open. */
     public long changes() {
         Replica running = replica;

@@ -77,8 +77,9 @@ class StateMachineIT {
             assertThat(node.role.effects)
                     .filteredOn(Effect.MessagesChanged.class::isInstance)
                     .containsExactly(new Effect.MessagesChanged(1, 1, 2));
-            assertThat(node.machine().firstMessage(1)).isEqualTo(1);
-            assertThat(node.machine().lastMessage(1)).isEqualTo(2);
+            assertThat(node.machine().view().channel("orders"))
+                    .extracting(ChannelStatus::first, ChannelStatus::last)
+                    .containsExactly(1L, 2L);
 
             Digest digest = node.machine().digest();
             node.role.effects.clear();

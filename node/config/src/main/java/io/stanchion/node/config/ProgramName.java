@@ -1,6 +1,6 @@
 package io.stanchion.node.config;
 
-import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.wire.ApiLevel;
 
 /** The name under which this executable was started. The name selects the defaults, the exit statuses and the name in the log. */
 public enum ProgramName {
@@ -26,11 +26,10 @@ public enum ProgramName {
 
     /** The output of {@code -v}. Tools for nats-streaming-server parse its line. */
     public String versions() {
-        String natsVersion = GatewayConfig.defaults().version();
         return title + " version " + VERSION
                 + (this == NATS_STREAMING_SERVER
-                        ? ", nats-server: v" + natsVersion
-                        : ", compatible with nats-streaming-server 0.25 and nats-server " + natsVersion);
+                        ? ", nats-server: v" + ApiLevel.NATS_VERSION
+                        : ", compatible with nats-streaming-server 0.25 and nats-server " + ApiLevel.NATS_VERSION);
     }
 
     public String executable() {

@@ -5,6 +5,7 @@ import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.net.WebSocketConfig;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.config.ClusterConfig;
@@ -68,7 +69,7 @@ final class ComponentConfigs {
                         config.streaming().clusterId(),
                         config.cluster().nodeId()),
                 ProgramName.VERSION,
-                clients.version(),
+                ApiLevel.NATS_VERSION,
                 new NodeInfo.Address(clients.host(), server.port()),
                 storeType(config),
                 config.cluster().isConfigured(),

@@ -1,7 +1,6 @@
 package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.account.Account;
-import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.Nkey;
@@ -15,6 +14,7 @@ import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.jwt.UserJwt;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
+import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.ResolverConfig;
@@ -216,7 +216,7 @@ final class OperatorSettings {
     }
 
     private static void checkVersion(OperatorJwt operator, SettingValues values, ConfigErrors errors) {
-        String own = GatewayConfig.defaults().version();
+        String own = ApiLevel.NATS_VERSION;
         String wanted = operator.serverVersion();
         if (wanted.isEmpty()) {
             return;
