@@ -34,7 +34,9 @@ final class StreamCommandCodec {
     }
 
     private static String check(String name, StreamConfig config) {
-        return config.getName().equals(name) ? "" : "the configuration of another stream";
+        return config.getName().equals(name) && config.getChannel().isEmpty()
+                ? ""
+                : "the configuration of another stream, or of a channel";
     }
 
     static Command decode(CommandProto proto) {

@@ -318,10 +318,15 @@ public final class Consumer extends StoredRow {
      */
     public void update(ConsumerProgress report) {
         advance(report.getLastSent());
-        // The leader may not have known yet that the last member has left.
-        reservedSequence = offlineMember() == null || jetStream != null
-                ? report.getReservedSequence()
-                : Math.max(lastSent, Math.min(reservedSequence, report.getReservedSequence()));
+        if (jetStream != null && !hasSubscriptions()) {
+            // The member's row is the only one. It has the last sent sequence, and no reserved sequence.
+            jetStream.changed();
+            reservedSequence = lastSent;
+        } else if (offlineMember() == null || jetStream != null) {
+            reservedSequence = report.getReservedSequence();
+        } else { // the leader may not have known yet that the last member has left
+            reservedSequence = Math.max(lastSent, Math.min(reservedSequence, report.getReservedSequence()));
+        }
         // Later messages are in the log because of an ack that came before this report. A later report covers them.
         SequenceRanges covered = UnreportedChanges.coveredBy(report);
         members.forEach(member -> member.pending().removeAll(covered));
@@ -338,6 +343,9 @@ public final class Consumer extends StoredRow {
             if (holder != null) {
                 holder.applyReportedPending(pending);
             } else if (jetStream != null && jetStream.id() == reported.getSubscription()) {
+                if (!report.hasJetStream()) {
+                    jetStream.pending().removeAll(covered);
+                }
                 pending.forEach(jetStream.pending()::restore);
             } else if (hasSubscriptions()) {
                 members.get(0).addReassigned(pending);

@@ -20,7 +20,7 @@ public final class RangeCodec {
             numbers.add(range.first() - last);
             numbers.add(range.last() - range.first());
             numbers.add(range.deadlineNanos() - deadline);
-            numbers.add((long) range.failures() << Integer.SIZE | range.redeliveries());
+            numbers.add((long) range.failures() << Integer.SIZE | Integer.toUnsignedLong(range.redeliveries()));
             numbers.add(range.term());
             numbers.add(range.gaps());
             last = range.last();

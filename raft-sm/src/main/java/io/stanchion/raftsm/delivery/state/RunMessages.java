@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Some messages of one run, with their subjects. Immutable. */
 public final class RunMessages implements MessageSet {
@@ -81,6 +82,20 @@ public final class RunMessages implements MessageSet {
                 visitor.accept(subjects.get(subjectOf[offset]));
             }
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RunMessages run
+                && runFirst == run.runFirst
+                && members.equals(run.members)
+                && members.stream()
+                        .allMatch(i -> subjects.get(subjectOf[i]).equals(run.subjects.get(run.subjectOf[i])));
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(runFirst) ^ members.hashCode();
     }
 
     private BitSet select(SubjectFilter filter, long from, long to) {
