@@ -72,7 +72,7 @@ public final class DeadLetterSimulation {
         done.put(name, new HashSet<>());
     }
 
-    public void run() {
+    public RecordedLog run() {
         for (int step = 0; step < STEPS; step++) {
             log.nowNanos += random.nextLong(random.nextInt(20) == 0 ? 4 * SECOND : SECOND / 100);
             switch (random.nextInt(16)) {
@@ -92,6 +92,7 @@ public final class DeadLetterSimulation {
             checkLetters();
         }
         finish();
+        return log.recorded;
     }
 
     private void publish() {

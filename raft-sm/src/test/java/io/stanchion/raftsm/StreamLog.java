@@ -37,6 +37,8 @@ public final class StreamLog {
     /** All messages that were ever stored, by sequence. */
     public final TreeMap<Long, Stored> published = new TreeMap<>();
 
+    public final RecordedLog recorded = new RecordedLog();
+
     private final MemoryStore store = new MemoryStore();
     private MachineState state = store.restore();
     private final List<Replica> replicas = new ArrayList<>();
@@ -122,6 +124,7 @@ public final class StreamLog {
                 .addCommands(command)
                 .build();
         assertThat(BatchApplier.check(batch)).isEmpty();
+        recorded.add(term, nowNanos, command);
         BatchApplier.Result result = BatchApplier.apply(term, index, batch, state);
         store.write(state.drainChanges());
         for (Replica replica : replicas) {

@@ -2,29 +2,36 @@ package io.stanchion.raftsm.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.TextFormat;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.CommandProto.CommandCase;
+import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.MemoryStore;
+import io.stanchion.raftsm.RecordedLog;
+import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.testkit.FuzzTarget;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /**
  * Whatever passes the check before the log applies without an exception. A replica that is restored from its rows after each entry gives the same
- * results as a replica that keeps running. The input is a {@link Batch}, and each of its commands becomes an entry.
+ * results as a replica that keeps running. The input is a {@link RecordedLog}.
  */
 class ApplyFuzzTest extends FuzzTarget {
-    private static final int SEEDS = 12;
-    private static final int SEED_COMMANDS = 25;
-
     /** Numbers from here on stand for the extremes. A fuzzer seldom finds long varints, because the lengths around them must change too. */
     private static final int FIRST_EXTREME = 120;
 
@@ -39,51 +46,31 @@ class ApplyFuzzTest extends FuzzTarget {
         5_000_000_000L
     };
 
+    /** These fields choose other code in apply, as the cases of a oneof do. */
+    private static final List<String> VARIANTS = List.of(
+            "CommandProto.upload",
+            "ConsumerProgress.jet_stream",
+            "CopyProto.origin_id",
+            "CopyProto.origin_identity",
+            "PublishProto.atomic",
+            "PublishProto.schedules",
+            "ResendProto.channel",
+            "ResendProto.stream_id",
+            "StreamCommand.create_channel");
+
+    /** A ping only asks, a digest is only passed on, and there is no second feature level yet. */
+    private static final Set<CommandCase> CHANGE_NO_ROW =
+            Set.of(CommandCase.PING_SESSION, CommandCase.REPORT_DIGEST, CommandCase.RAISE_FEATURE_LEVEL);
+
+    private record Entry(long term, Batch batch) {
+        BatchApplier.Result applyTo(MachineState state) {
+            return BatchApplier.apply(term, batch.getNumber(), batch, state);
+        }
+    }
+
     @Override
     protected List<byte[]> seeds() {
-        List<byte[]> seeds = new ArrayList<>();
-        for (int seed = 0; seed < SEEDS; seed++) {
-            seeds.add(generated(new CommandGenerator(new SplittableRandom(seed))));
-        }
-        seeds.add(ofTheLeader());
-        return seeds;
-    }
-
-    private static byte[] generated(CommandGenerator generator) {
-        MemoryStore store = new MemoryStore();
-        MachineState state = store.restore();
-        Batch.Builder seed = Batch.newBuilder();
-        for (int index = 1; index <= SEED_COMMANDS; index++) {
-            CommandProto command = Commands.encode(generator.next(state));
-            BatchApplier.apply(1, index, entry(index, command), state);
-            store.write(state.drainChanges());
-            seed.addCommands(command);
-        }
-        return seed.build().toByteArray();
-    }
-
-    /** The commands that the generator does not draw. */
-    private static byte[] ofTheLeader() {
-        try {
-            return TextFormat.parse("""
-                    commands { open_session { client_id: "a" heartbeat_inbox: "h" } }
-                    commands { subscribe { client_id: "a" channel: "c" durable_name: "d" inbox: "i" ack_inbox: "k" max_in_flight: 5 ack_wait_secs: 1 } }
-                    commands { start_delivery { subscription: 1 ack_inbox: "k" } }
-                    commands { append { channel: "c" publishers { client_id: "a" count: 3 } records: "\\3\\42\\1x\\3\\42\\1y\\3\\42\\1z" } }
-                    commands { progress { term: 1 consumers { consumer: 1 last_sent: 3 reserved_sequence: 3 members { subscription: 1 pending: [1, 2, 1, 1, 1] } } } }
-                    commands { ack { ack_inbox: "k" ranges: [1, 1] prefetch: 1 delivered_until: 1 } }
-                    commands { dead_letters { term: 1 letters { consumer: 1 sequence: 2 channel: "dead" record: "\\42\\1y" } } }
-                    commands { import_durable { channel: "c" client_id: "b" durable_name: "e" last_sent: 2 pending: [1, 1] max_in_flight: 1 ack_wait_secs: 1 } }
-                    commands { close_session { client_id: "a" } }
-                    commands { pause_durable { channel: "c" client_id: "a" durable_name: "d" paused: true } }
-                    commands { move_durable { channel: "c" client_id: "a" durable_name: "d" position: 3 sequence: 2 time_nanos: 1 } }
-                    commands { raise_feature_level { level: 1 version: "1" } }
-                    commands { compare_digests { version: 1 members: "a" begin: true } }
-                    commands { report_digest { round: 12 node_id: "a" digest { version: 1 since: 1 tables: 1 } } }
-                    """, Batch.class).toByteArray();
-        } catch (TextFormat.ParseException e) {
-            throw new AssertionError(e);
-        }
+        return ApplySeeds.ALL;
     }
 
     @Override
@@ -92,17 +79,9 @@ class ApplyFuzzTest extends FuzzTarget {
         MemoryStore restoredStore = new MemoryStore();
         MachineState running = runningStore.restore();
         MachineState restored = restoredStore.restore();
-        int index = 0;
-        for (CommandProto command : commandsIn(input)) {
-            Batch entry = entry(index + 1, (CommandProto) withExtremes(command));
-            if (!BatchApplier.check(entry).isEmpty() || isOfALaterVersion(entry.getCommands(0))) {
-                continue;
-            }
-            index++;
-            BatchApplier.Result result = BatchApplier.apply(1, index, entry, running);
-            assertThat(BatchApplier.apply(1, index, entry, restored))
-                    .as("result of %s", entry)
-                    .isEqualTo(result);
+        for (Entry entry : validEntriesIn(input)) {
+            BatchApplier.Result result = entry.applyTo(running);
+            assertThat(entry.applyTo(restored)).as("result of %s", entry).isEqualTo(result);
 
             runningStore.write(running.drainChanges());
             restoredStore.write(restored.drainChanges());
@@ -113,27 +92,95 @@ class ApplyFuzzTest extends FuzzTarget {
         assertThat(MemoryStore.byKey(restored.rows())).isEqualTo(MemoryStore.byKey(running.rows()));
     }
 
+    /** A fuzzer hardly ever builds the state that a command needs. So a seed in which the command is refused or ignored does not count. */
+    @Test
+    void shouldHaveASeedInWhichEachCommandTakesEffect() {
+        Set<String> missing = new TreeSet<>(VARIANTS);
+        casesOf(CommandProto.getDescriptor(), new HashSet<>()).forEach(missing::add);
+        assertThat(missing).contains("CommandProto.offload", "StreamCommand.purge", "LoadProto.discard");
+
+        for (byte[] seed : seeds()) {
+            MemoryStore store = new MemoryStore();
+            MachineState state = store.restore();
+            for (Entry entry : validEntriesIn(seed)) {
+                List<String> cases =
+                        fieldsIn(entry.batch).filter(missing::contains).toList();
+                if (!cases.isEmpty() && takesEffect(entry, store)) {
+                    cases.forEach(missing::remove);
+                }
+                entry.applyTo(state);
+                store.write(state.drainChanges());
+            }
+        }
+        assertThat(missing).as("commands that need a seed in ApplySeeds").isEmpty();
+    }
+
+    /** Whether the command is accepted, and leaves other rows than an empty entry. The store stays as it is. */
+    private static boolean takesEffect(Entry entry, MemoryStore store) {
+        MachineState with = store.restore();
+        MachineState without = store.restore();
+        ReplyProto reply = StreamCommands.replyOf(entry.applyTo(with));
+        new Entry(entry.term, entry.batch.toBuilder().clearCommands().build()).applyTo(without);
+        return fieldsIn(reply).noneMatch(field -> field.endsWith(".refusal") || field.endsWith(".error"))
+                && (CHANGE_NO_ROW.contains(entry.batch.getCommands(0).getCommandCase())
+                        || !rowsOf(with).equals(rowsOf(without)));
+    }
+
+    /** Leaves out the recorded replies, which any command changes. */
+    private static Map<String, ByteString> rowsOf(MachineState state) {
+        Map<String, ByteString> rows = MemoryStore.byKey(state.rows());
+        rows.keySet().removeIf(key -> key.startsWith(ChangeSet.Table.GATEWAYS.name()));
+        return rows;
+    }
+
+    /** The cases of all oneofs, at any depth. */
+    private static Stream<String> casesOf(Descriptor type, Set<Descriptor> visited) {
+        if (!visited.add(type)) {
+            return Stream.empty();
+        }
+        return Stream.concat(
+                type.getRealOneofs().stream()
+                        .flatMap(oneof -> oneof.getFields().stream())
+                        .map(ApplyFuzzTest::nameOf),
+                type.getFields().stream()
+                        .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                        .flatMap(field -> casesOf(field.getMessageType(), visited)));
+    }
+
+    /** The fields that are set, at any depth. */
+    private static Stream<String> fieldsIn(Object value) {
+        if (value instanceof Message message) {
+            return message.getAllFields().entrySet().stream()
+                    .flatMap(field -> Stream.concat(Stream.of(nameOf(field.getKey())), fieldsIn(field.getValue())));
+        }
+        return value instanceof List<?> values ? values.stream().flatMap(ApplyFuzzTest::fieldsIn) : Stream.empty();
+    }
+
+    private static String nameOf(FieldDescriptor field) {
+        return field.getContainingType().getName() + "." + field.getName();
+    }
+
+    private static List<Entry> validEntriesIn(byte[] input) {
+        List<Entry> entries = new ArrayList<>();
+        for (RecordedLog.Entry recorded : RecordedLog.read(input)) {
+            Batch.Builder builder = Batch.newBuilder()
+                    .setGateway("a")
+                    .setIncarnation(1)
+                    .setNumber(entries.size() + 1L)
+                    .setTimeNanos(recorded.timeNanos());
+            recorded.commands().forEach(command -> builder.addCommands((CommandProto) withExtremes(command)));
+            Batch batch = builder.build();
+            if (BatchApplier.check(batch).isEmpty()
+                    && batch.getCommandsList().stream().noneMatch(ApplyFuzzTest::isOfALaterVersion)) {
+                entries.add(new Entry(recorded.term(), batch));
+            }
+        }
+        return entries;
+    }
+
     /** A node stops at such a command on purpose. */
     private static boolean isOfALaterVersion(CommandProto command) {
         return command.getRaiseFeatureLevel().getLevel() > FeatureLevel.known();
-    }
-
-    private static List<CommandProto> commandsIn(byte[] input) {
-        try {
-            return Batch.parseFrom(input).getCommandsList();
-        } catch (InvalidProtocolBufferException e) {
-            return e.getUnfinishedMessage() instanceof Batch begun ? begun.getCommandsList() : List.of();
-        }
-    }
-
-    private static Batch entry(int index, CommandProto command) {
-        return Batch.newBuilder()
-                .setGateway("a")
-                .setIncarnation(1)
-                .setNumber(index)
-                .setTimeNanos(TimeUnit.SECONDS.toNanos(1_000 + index))
-                .addCommands(command)
-                .build();
     }
 
     private static Object withExtremes(Object value) {

@@ -11,6 +11,7 @@ import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
+import io.stanchion.raftsm.RecordedLog;
 import io.stanchion.raftsm.StreamLog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class BatchSimulation {
                 .build();
     }
 
-    void run() {
+    RecordedLog run() {
         apply(StreamCommand.newBuilder().setCreate(config));
         for (int step = 0; step < STEPS; step++) {
             switch (random.nextInt(10)) {
@@ -70,6 +71,7 @@ final class BatchSimulation {
             assertThat(log.content().messages()).isEqualTo(stored.size());
             assertThat(stored.keySet()).allMatch(log.content()::contains);
         }
+        return log.recorded;
     }
 
     private void beginFastBatch() {

@@ -15,6 +15,7 @@ import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.JetStreamLeader;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
+import io.stanchion.raftsm.RecordedLog;
 import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
@@ -122,7 +123,7 @@ final class BridgeSimulation {
         return reply;
     }
 
-    void run() {
+    RecordedLog run() {
         apply(limits);
         if (isView) {
             leader.apply(StreamLog.command(StreamCommand.newBuilder().setCreate(StreamLog.streamConfig())));
@@ -143,6 +144,7 @@ final class BridgeSimulation {
             step();
         }
         finish();
+        return log.recorded;
     }
 
     private void expose() {

@@ -19,6 +19,7 @@ import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.JetStreamLeader;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
+import io.stanchion.raftsm.RecordedLog;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamImage;
 import io.stanchion.raftsm.StreamLog;
@@ -156,7 +157,7 @@ final class JetStreamSimulation {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    void run() {
+    RecordedLog run() {
         for (int step = 0; step < STEPS; step++) {
             log.nowNanos += random.nextInt(20) == 0 ? random.nextLong(2 * ACK_WAIT_NANOS) : random.nextLong(1_000_000);
             switch (random.nextInt(24)) {
@@ -174,6 +175,7 @@ final class JetStreamSimulation {
             }
         }
         finish();
+        return log.recorded;
     }
 
     private void work() {

@@ -13,6 +13,7 @@ import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.JetStreamLeader;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
+import io.stanchion.raftsm.RecordedLog;
 import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.model.JetStreamMembers;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class KeyOrderSimulation {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    void run() {
+    RecordedLog run() {
         for (int step = 0; step < STEPS; step++) {
             log.nowNanos += random.nextLong(random.nextInt(20) == 0 ? ACK_WAIT_NANOS : 1_000_000);
             int choice = random.nextInt(100);
@@ -94,6 +95,7 @@ final class KeyOrderSimulation {
             }
         }
         finish();
+        return log.recorded;
     }
 
     private void work() {

@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.StreamConfig.Retention;
 import io.stanchion.proto.stream.CopyProto;
 import io.stanchion.raftsm.JetStreamLeader;
 import io.stanchion.raftsm.JetStreamLeader.Sent;
+import io.stanchion.raftsm.RecordedLog;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.StreamLog;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
@@ -73,7 +74,7 @@ final class RemoteCopySimulation {
         connect();
     }
 
-    void run() {
+    RecordedLog run() {
         for (int step = 0; step < STEPS; step++) {
             origin.nowNanos += random.nextLong(SECOND / 8);
             switch (random.nextInt(16)) {
@@ -93,6 +94,7 @@ final class RemoteCopySimulation {
             check();
         }
         finish();
+        return copy.recorded;
     }
 
     private void disturb() {

@@ -14,6 +14,7 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.ReportProgressProto;
 import io.stanchion.raftsm.DispatcherEffects;
 import io.stanchion.raftsm.MemoryStore;
+import io.stanchion.raftsm.RecordedLog;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
 import io.stanchion.raftsm.delivery.Dispatchers;
@@ -59,6 +60,8 @@ import java.util.stream.Collectors;
  */
 final class Scenario {
     static final long BEGIN = 1_600_000_000_000_000_000L;
+
+    final RecordedLog recorded = new RecordedLog();
 
     private final boolean restoring;
     private final Script script = new Script();
@@ -284,6 +287,7 @@ final class Scenario {
         if (!problem.isEmpty()) {
             throw new AssertionError(problem);
         }
+        recorded.add(term, now, batch.getCommands(0));
         BatchApplier.Result result = BatchApplier.apply(term, index, batch, state);
         effects.addAll(result.effects());
         try {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestFactory;
  * With {@code -Dstanchion.scenarios.write=true} the scripts are rewritten instead: review the difference.
  */
 final class ScenarioTest {
-    private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
+    static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
 
     @TestFactory
     Stream<DynamicTest> shouldAnswerAsTheScriptSays() throws IOException {

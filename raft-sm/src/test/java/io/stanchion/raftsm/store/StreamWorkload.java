@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishConditions.Rollup;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Draws configurations, messages and filters. The seed also chooses how many subjects there are, and how long runs are. */
-final class StreamWorkload {
+public final class StreamWorkload {
     static final long SECOND = 1_000_000_000L;
 
     private final Random random;
@@ -23,6 +24,24 @@ final class StreamWorkload {
         this.random = random;
         keys = List.of(2, 60, 8).get((int) (seed % 3));
         runMax = List.of(3, 120, 30).get((int) (seed % 3));
+    }
+
+    /** The short life of a stream, from its creation to its deletion. */
+    public static List<CommandProto> history(long seed) {
+        StreamWorkload workload = new StreamWorkload(new Random(seed), seed);
+        StreamModel model = new StreamModel(workload.newConfig().build());
+        List<CommandProto> commands = new ArrayList<>(List.of(StreamCommands.create(model.config.toBuilder())));
+        for (int i = 0; i < 4; i++) {
+            List<Message> run = workload.run(model);
+            run.forEach(message -> model.publish(message, 1));
+            commands.add(StreamCommands.publish(run));
+        }
+        commands.add(StreamCommands.deleteMessage(workload.sequence(model)));
+        commands.add(StreamCommands.update(workload.withLimits(model.config.toBuilder())));
+        commands.add(StreamCommands.purge(workload.purge(model)));
+        commands.add(StreamCommands.TICK);
+        commands.add(StreamCommands.delete());
+        return commands;
     }
 
     boolean oneIn(int count) {
