@@ -16,8 +16,6 @@
   <properties>
     <!-- A test here starts up to five whole nodes. With six such tests in each JVM, a start can take over a minute on two cores. -->
     <test.threads>3</test.threads>
-    <!-- The jar is empty. This turns off the warning about that. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>
