@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,6 +95,7 @@ public abstract class FuzzTarget {
                 "-XX:TieredStopAtLevel=1",
                 "-Dfuzz.target=" + getClass().getName(),
                 "-Dfuzz.scratch=" + scratch,
+                "-Dfuzz.corpus=" + corpus,
                 "-cp",
                 System.getProperty("java.class.path"),
                 "com.code_intelligence.jazzer.Jazzer",
@@ -141,10 +143,13 @@ public abstract class FuzzTarget {
             }
         }
 
-        /** Loads and instruments most classes before the time for fuzzing begins. */
+        /** Loads and instruments most classes before the time for fuzzing begins. It reads the seeds, because instrumented code generates them slowly. */
         public static void fuzzerInitialize() throws Exception {
-            for (byte[] seed : TARGET.seeds()) {
-                TARGET.check(seed, SCRATCH);
+            try (DirectoryStream<Path> seeds =
+                    Files.newDirectoryStream(Path.of(System.getProperty("fuzz.corpus")), "seed-*")) {
+                for (Path seed : seeds) {
+                    TARGET.check(Files.readAllBytes(seed), SCRATCH);
+                }
             }
         }
 
