@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.helpers.MessageFormatter;
@@ -28,7 +29,18 @@ public final class RateLimitedLogger {
     private final Map<String, Suppressed> held = new ConcurrentHashMap<>();
 
     /** Events since the first one of a window, which has been logged. */
-    private record Suppressed(long count, List<Object> lastArguments) {}
+    private static final class Suppressed {
+        /** Negative once the window has ended. */
+        final AtomicLong count = new AtomicLong();
+
+        volatile List<Object> lastArguments = List.of();
+
+        /** Takes no lock, because all event loops may call it for each message of a flood. */
+        boolean tryAdd(List<Object> arguments) {
+            lastArguments = arguments;
+            return count.incrementAndGet() > 0;
+        }
+    }
 
     /** @param log writes a line at some level, such as {@code logger::error} */
     public RateLimitedLogger(Consumer<String> log) {
@@ -43,19 +55,24 @@ public final class RateLimitedLogger {
     /** @param format with {@code {}} for each argument, as in SLF4J. Events with the same format share one window. */
     public void write(String format, Object... arguments) {
         List<Object> values = Arrays.asList(arguments);
-        Suppressed now = held.merge(
-                format, new Suppressed(0, values), (before, none) -> new Suppressed(before.count + 1, values));
-        if (now.count == 0) {
-            log.accept(line(format, values));
-            atWindowEnd.execute(() -> endWindow(format));
+        Suppressed open = held.get(format);
+        while (open == null || !open.tryAdd(values)) {
+            Suppressed added = new Suppressed();
+            open = held.putIfAbsent(format, added);
+            if (open == null) {
+                log.accept(line(format, values));
+                atWindowEnd.execute(() -> endWindow(format, added));
+                return;
+            }
         }
     }
 
-    private void endWindow(String format) {
-        Suppressed last = held.remove(format);
-        if (last != null && last.count > 0) {
+    private void endWindow(String format, Suppressed last) {
+        held.remove(format);
+        long count = last.count.getAndSet(Long.MIN_VALUE);
+        if (count > 0) {
             String line = line(format, last.lastArguments);
-            log.accept(last.count == 1 ? line : line + " (the last of " + last.count + " in " + WINDOW_SECONDS + " s)");
+            log.accept(count == 1 ? line : line + " (the last of " + count + " in " + WINDOW_SECONDS + " s)");
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RateLimitedLoggerTest {
@@ -23,6 +25,17 @@ class RateLimitedLoggerTest {
 
         log.write("client {} was refused", 1001);
         assertThat(lines).last().isEqualTo("client 1001 was refused");
+    }
+
+    @Test
+    void shouldAccountForEachEventWhileWindowsEndOnOtherThreads() {
+        LongAdder events = new LongAdder();
+        RateLimitedLogger shared = new RateLimitedLogger(
+                line -> events.add(Long.parseLong(line.replaceFirst(".* of (\\d+) in .*", "$1"))), Runnable::run);
+
+        IntStream.range(0, 20_000).parallel().forEach(i -> shared.write("1"));
+
+        assertThat(events.sum()).isEqualTo(20_000);
     }
 
     @Test
