@@ -38,6 +38,7 @@ public enum JetStreamError {
     INSUFFICIENT_STORAGE(10047, 0, 500, "insufficient storage resources available"),
     STREAM_DELETE_FAILED(10050, 0, 500, "{}"),
     INVALID_CONFIG(10052, 0, 500, "{}"),
+    CONFIG_WORK_EXCEEDED(10052, 70, 500, "{}"),
     STORAGE_NOT_UPDATABLE(10052, 1, 500, "stream configuration update can not change storage type"),
     RETENTION_NOT_UPDATABLE(
             10052, 2, 500, "stream configuration update can not change retention policy to/from workqueue"),
@@ -198,6 +199,7 @@ public enum JetStreamError {
     WRONG_LAST_MESSAGE_ID(10070, 0, 400, "wrong last msg ID: {}"),
     WRONG_LAST_SEQUENCE(10071, 0, 400, "wrong last sequence: {}"),
     STORE_FAILED(10077, 0, 503, "{}"),
+    STORE_WORK_EXCEEDED(10077, 70, 503, "{}"),
     MAX_MESSAGES_EXCEEDED(10077, 1, 503, "maximum messages exceeded"),
     MAX_BYTES_EXCEEDED(10077, 2, 503, "maximum bytes exceeded"),
     MAX_MESSAGES_PER_SUBJECT_EXCEEDED(10077, 3, 503, "maximum messages per subject exceeded"),
@@ -226,6 +228,7 @@ public enum JetStreamError {
 
     // Consumers
     CONSUMER_CREATE_FAILED(10012, 0, 500, "{}"),
+    CONSUMER_WORK_EXCEEDED(10012, 70, 500, "{}"),
     CONSUMER_FIELD_NOT_UPDATABLE(10012, 1, 500, "{} can not be updated"),
     PULL_TO_PUSH(10012, 2, 500, "can not update pull consumer to push based"),
     PUSH_TO_PULL(10012, 3, 500, "can not update push consumer to pull based"),

@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.security.JwtPrincipal;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -202,12 +203,19 @@ public final class ClientAuthorizer {
         if (prefix == null) {
             return true;
         }
-        if (streamingPrefixes.contains(prefix)) {
-            return false;
-        }
-        // With a wildcard, an inbox receives only responses, and this connection has sent no streaming request.
+        // With a wildcard, an inbox receives only responses. They need no guard without a streaming request.
         boolean mayBeLateReply = !pattern.isLiteral() && requestedReplies.hasForgotten();
-        return mayBeLateReply || !present.usesForStreaming(prefix);
+        boolean isAccepted =
+                !streamingPrefixes.contains(prefix) && (mayBeLateReply || !present.usesForStreaming(prefix));
+        if (!isAccepted && requestedReplies.hasForgotten()) {
+            router().limitCounters()
+                    .record(
+                            Limit.FORGOTTEN_REQUESTS,
+                            "dropped a message that may answer a forgotten request; use a connection without streaming account={} user={}",
+                            account().name(),
+                            login().user());
+        }
+        return isAccepted;
     }
 
     public boolean maySubscribe(Subject pattern, @Nullable Subject group) {

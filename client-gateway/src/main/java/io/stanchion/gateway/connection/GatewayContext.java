@@ -63,7 +63,7 @@ public final class GatewayContext {
     private final FailedLoginLogger failedLogins = new FailedLoginLogger(log::error);
     private final FairExecutor authExecutor =
             new FairExecutor(Threads.numberedDaemons("nats-login"), ConcurrencyLimits.of(LOGIN_THREADS));
-    private final OcspService ocsp = new OcspService(InstantSource.system());
+    private final OcspService ocsp;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, Connection> connections = new ConcurrentHashMap<>();
 
@@ -101,6 +101,7 @@ public final class GatewayContext {
         this.allowance = ClientMemoryQuota.forRequestsDuringSaturation(plan);
         this.largeMessages = new LargeMessageMemory(plan, MemoryPool.LARGE_FROM_CLIENTS);
         this.metrics = new GatewayMetrics(connections::size, largeMessages);
+        this.ocsp = new OcspService(InstantSource.system(), plan.limitCounters());
         this.saturated = saturated;
         this.interestComplete = interestComplete;
         this.nanoTime = nanoTime;

@@ -99,7 +99,6 @@ final class SubscriptionTable implements SubscriptionOwner {
         if (bySid.size() >= subscriptionsMax()
                 || (group != null && !authorizer.account().hasRoomInImports(pattern, group))) {
             authorizer
-                    .account()
                     .router()
                     .limitCounters()
                     .record(Limit.MAX_SUBSCRIPTIONS, "{} - refused a subscription", connection);

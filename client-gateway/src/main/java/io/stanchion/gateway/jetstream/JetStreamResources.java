@@ -89,7 +89,7 @@ public final class JetStreamResources implements AutoCloseable {
 
     /** Each account has its own, because the log keeps no order between accounts. */
     PublisherIds publishers(String account) {
-        return publishers.computeIfAbsent(account, first -> new PublisherIds());
+        return publishers.computeIfAbsent(account, first -> new PublisherIds(account, plan.limitCounters()));
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -22,6 +24,13 @@ final class PublisherIds {
 
     private final AtomicReferenceArray<Publisher> publishers = new AtomicReferenceArray<>(1 << HASH_BITS);
     private final AtomicInteger waiting = new AtomicInteger();
+    private final String account;
+    private final LimitCounters limitCounters;
+
+    PublisherIds(String account, LimitCounters limitCounters) {
+        this.account = account;
+        this.limitCounters = limitCounters;
+    }
 
     private record Waiter(long ended, Runnable request) {}
 
@@ -63,7 +72,13 @@ final class PublisherIds {
         }
 
         private synchronized boolean tryHold(Runnable request) {
-            if (ended == begun || waiting.get() >= WAITING_MAX) {
+            if (ended == begun) {
+                return false;
+            } else if (waiting.get() >= WAITING_MAX) {
+                limitCounters.record(
+                        Limit.REQUEST_ORDER,
+                        "a request may overtake publishes without a PubAck, because too many requests wait account={}",
+                        account);
                 return false;
             }
             waiting.incrementAndGet();

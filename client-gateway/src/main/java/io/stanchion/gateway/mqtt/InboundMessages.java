@@ -1,5 +1,6 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,7 +45,10 @@ public final class InboundMessages {
      */
     public boolean tryAdmit(int keptBytes) {
         int bytes = ANSWER_BYTES + keptBytes;
-        if (waitingBytes < WAITING_BYTES_MAX && context.tryBuffer(bytes)) {
+        if (waitingBytes >= WAITING_BYTES_MAX) {
+            context.record(
+                    Limit.MQTT_BUFFER, "an MQTT client is paused until its messages are stored account={} user={}");
+        } else if (context.tryBuffer(bytes)) {
             waitingBytes += bytes;
             admittedBytes = bytes;
             return true;

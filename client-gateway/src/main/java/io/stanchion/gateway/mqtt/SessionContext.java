@@ -2,6 +2,7 @@ package io.stanchion.gateway.mqtt;
 
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.limit.Limit;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -77,7 +78,18 @@ final class SessionContext {
 
     /** Any thread. Reserves memory for messages that wait. */
     synchronized boolean tryBuffer(long bytes) {
-        return !isClosed && buffers.bytes() < BUFFERED_BYTES_MAX && buffers.tryResize(buffers.bytes() + bytes);
+        if (buffers.bytes() >= BUFFERED_BYTES_MAX) {
+            record(Limit.MQTT_BUFFER, "the buffer of an MQTT session is full account={} user={}");
+            return false;
+        }
+        return !isClosed && buffers.tryResize(buffers.bytes() + bytes);
+    }
+
+    /** Any thread. The arguments of the format are the account and the user. */
+    void record(Limit limit, String format) {
+        store.router()
+                .limitCounters()
+                .record(limit, format, state.owner().account(), state.owner().user());
     }
 
     synchronized void unbuffer(long bytes) {

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.mqtt.FilterRecord;
 import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.Collection;
@@ -179,7 +180,9 @@ public final class SessionSubscriptions {
             return OrderedActions.NOW;
         }
         MqttSubscription subscription = byPattern.get(pattern);
-        if (subscription == null && recordBytes < RECORD_BYTES_MAX && context.tryGrow(heapBytes(pattern.length()))) {
+        if (subscription == null && recordBytes >= RECORD_BYTES_MAX) {
+            context.record(Limit.MAX_SUBSCRIPTIONS, "an MQTT session has too many filters account={} user={}");
+        } else if (subscription == null && context.tryGrow(heapBytes(pattern.length()))) {
             subscription = add(pattern);
         }
         if (subscription == null

@@ -530,6 +530,7 @@ public final class NatsServer implements AutoCloseable {
                 webSocket.handshake(),
                 tlsMillis,
                 state.clientErrors(),
+                state.limitCounters(),
                 upgradeRequest -> switch (upgradeRequest.protocol()) {
                     case LEAF_NODE -> tryAcceptLeafNode(socket, tls, slot);
                     case MQTT -> mqtt.tryAccept(upgradeRequest, web.port(), slot);

@@ -7,6 +7,8 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -28,16 +30,18 @@ final class UpgradeRequestDecoder extends HttpRequestDecoder {
     private static final int SMALL_MAX_LINES = 32;
 
     private final Semaphore largeRequests;
+    private final LimitCounters limitCounters;
     private boolean hasPermit;
     private long received;
     private int lines;
 
     /** @param largeRequests shared by all connections; a large request holds a permit until its decoder leaves the pipeline */
-    UpgradeRequestDecoder(Semaphore largeRequests) {
+    UpgradeRequestDecoder(Semaphore largeRequests, LimitCounters limitCounters) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(REQUEST_LINE_MAX_BYTES)
                 .setMaxHeaderSize(HEADERS_MAX_BYTES));
         this.largeRequests = largeRequests;
+        this.limitCounters = limitCounters;
     }
 
     @Override
@@ -48,6 +52,12 @@ final class UpgradeRequestDecoder extends HttpRequestDecoder {
         boolean isLarge = received > SMALL_MAX_BYTES || lines > SMALL_MAX_LINES;
         if (isLarge && !hasPermit) {
             hasPermit = largeRequests.tryAcquire();
+            if (!hasPermit) {
+                limitCounters.record(
+                        Limit.WEBSOCKET_UPGRADES,
+                        "refused a large websocket handshake from {}, because too many are unfinished",
+                        context.channel().remoteAddress());
+            }
         }
         if (lines > LINES_MAX || (isLarge && !hasPermit)) {
             bytes.release();

@@ -24,6 +24,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.stanchion.gateway.security.ClientErrorLogger;
 import io.stanchion.gateway.security.tls.TlsErrors;
+import io.stanchion.limit.LimitCounters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Semaphore;
@@ -79,8 +80,9 @@ public final class WebSocketUpgradeHandler extends ChannelInboundHandlerAdapter 
             HandshakeSettings rules,
             long tlsMillis,
             ClientErrorLogger clientErrors,
+            LimitCounters limitCounters,
             Function<UpgradeClientInfo, @Nullable ChannelHandler> newClient) {
-        pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS));
+        pipeline.addLast(new UpgradeRequestDecoder(LARGE_REQUESTS, limitCounters));
         pipeline.addLast(new HttpResponseEncoder());
         pipeline.addLast(new WebSocketUpgradeHandler(
                 rules, tlsMillis > 0, tlsMillis + rules.timeoutMillis(), clientErrors, newClient));

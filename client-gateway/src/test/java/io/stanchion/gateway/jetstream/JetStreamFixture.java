@@ -18,7 +18,6 @@ import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.gateway.service.RecordedLog;
-import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.JetStreamSettings;
@@ -45,16 +44,15 @@ final class JetStreamFixture implements LeaderRpcClient {
     static final PublishingClient ROOT = new StubSender("", Permissions.ALL, 1);
 
     long routerNanos = 1;
+    private final MemoryPlan plan = MemoryPlan.ofWholeHeap();
     final Router router = new Router(
             bytes -> {},
-            new MemoryCharge(
-                    ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
-                    ClientMemoryQuota.Owner.of("", "", 0)),
+            new MemoryCharge(ClientMemoryQuota.forEvictableEntries(plan), ClientMemoryQuota.Owner.of("", "", 0)),
             () -> routerNanos,
-            new LimitCounters());
+            plan.limitCounters());
     final JetStreamResources resources = new JetStreamResources(
             new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0),
-            MemoryPlan.ofWholeHeap(),
+            plan,
             MEMORY_BYTES,
             PublishBatchLimits.DEFAULTS);
     final JetStreamService service;

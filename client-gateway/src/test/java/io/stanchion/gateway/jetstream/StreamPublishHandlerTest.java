@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.StreamPublication;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.Refusals;
@@ -163,6 +164,17 @@ class StreamPublishHandlerTest {
         assertThat(record.data().toStringUtf8().replace('"', '\''))
                 .startsWith("{'type':'io.nats.jetstream.advisory.v1.max_deliver','id':")
                 .endsWith("'stream':'S','consumer':'C','stream_seq':4,'deliveries':2,'domain':'hub'}");
+    }
+
+    @Test
+    void shouldCountARequestThatOvertakesAPublishBecauseTooManyWait() {
+        js.send(ROOT, "s.a", null, "", "before");
+        for (int i = 0; i <= 1024; i++) {
+            js.ask("$JS.API.STREAM.INFO.S", "");
+        }
+
+        assertThat(js.calls).hasSize(1);
+        assertThat(js.router.limitCounters().count(Limit.REQUEST_ORDER)).isOne();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.mqtt.InFlightRecord;
@@ -32,6 +33,16 @@ class MqttSessionTest {
         mqtt.apply(10);
         mqtt.deliver(1, 10, 1);
         mqtt.commit();
+    }
+
+    @Test
+    void shouldCountThePauseOfAPublisherWithTooManyUnstoredBytes() {
+        resumeUntilReset();
+
+        assertThat(mqtt.session.inbound().tryAdmit(1 << 20)).isTrue();
+        assertThat(mqtt.session.inbound().tryAdmit(0)).isFalse();
+
+        assertThat(mqtt.router.limitCounters().count(Limit.MQTT_BUFFER)).isOne();
     }
 
     @Test

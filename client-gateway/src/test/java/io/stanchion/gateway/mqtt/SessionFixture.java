@@ -60,7 +60,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     SessionException.Kind closedAs;
     int lastPacketId;
 
-    private final Router router = new Router();
+    final Router router = new Router();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> timers = new ArrayList<>();
     private long lastSequence = 1;

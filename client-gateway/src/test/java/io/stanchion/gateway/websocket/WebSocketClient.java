@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.gateway.security.ClientErrorLogger;
+import io.stanchion.limit.LimitCounters;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -47,13 +48,14 @@ final class WebSocketClient implements AutoCloseable {
     WebSocketClient(HandshakeSettings rules) throws Exception {
         socket.register();
         socket.freezeTime(); // before the handshake starts its timer
-        WebSocketUpgradeHandler.addTo(socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), known -> {
-            if (known.protocol() != UpgradeClientInfo.Protocol.NATS) {
-                return null;
-            }
-            upgradeRequest = known;
-            return new Receiver();
-        });
+        WebSocketUpgradeHandler.addTo(
+                socket.pipeline(), rules, 0, new ClientErrorLogger(mistake -> {}), new LimitCounters(), known -> {
+                    if (known.protocol() != UpgradeClientInfo.Protocol.NATS) {
+                        return null;
+                    }
+                    upgradeRequest = known;
+                    return new Receiver();
+                });
         socket.pipeline().fireChannelActive();
     }
 

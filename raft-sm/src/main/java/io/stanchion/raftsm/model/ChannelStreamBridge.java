@@ -231,7 +231,8 @@ public final class ChannelStreamBridge {
                     && !added.findOverlap(channel.subject().toStringUtf8()).isEmpty()) {
                 return JetStreamError.CHANNEL_OVERLAPS.toProto();
             } else if (added.isExhausted()) {
-                return JetStreamError.INVALID_CONFIG.with("too many channels to compare in this account, use fewer");
+                return JetStreamError.CONFIG_WORK_EXCEEDED.with(
+                        "too many channels to compare in this account, use fewer");
             }
         }
         return null;

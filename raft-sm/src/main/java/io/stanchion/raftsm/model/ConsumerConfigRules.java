@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The rules for the configuration of a consumer that depend on its stream, its account and the other consumers. The gateway checks all others. */
 public final class ConsumerConfigRules {
     /** Comparing the filters of a work queue has reached its limit of lookups. */
-    public static final ApiError TOO_MANY_FILTERS = JetStreamError.CONSUMER_CREATE_FAILED.with(
+    public static final ApiError TOO_MANY_FILTERS = JetStreamError.CONSUMER_WORK_EXCEEDED.with(
             "too many subject filters to compare in this work queue, use fewer");
 
     private static final long MAX_ACK_PENDING = 1_000;
@@ -155,7 +155,7 @@ public final class ConsumerConfigRules {
         } else if (threshold > 0 && config.getInactiveThresholdNanos() > threshold) {
             return JetStreamError.INACTIVE_THRESHOLD_EXCEEDED.with(GoDuration.print(threshold));
         } else if (config.getFilterSubjectsCount() > 1 && furtherFilters(name, config) > FURTHER_FILTERS_MAX) {
-            return JetStreamError.CONSUMER_CREATE_FAILED.with(
+            return JetStreamError.CONSUMER_WORK_EXCEEDED.with(
                     "the consumers of this stream have too many subject filters, use wildcards");
         } else if (isChannel && config.getOrderKeyCount() > 0) {
             return JetStreamError.CONSUMER_CREATE_FAILED.with(

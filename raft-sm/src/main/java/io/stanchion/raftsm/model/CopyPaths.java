@@ -69,7 +69,7 @@ final class CopyPaths {
         }
         return steps <= STEPS_MAX
                 ? null
-                : JetStreamError.INVALID_CONFIG.with(
+                : JetStreamError.CONFIG_WORK_EXCEEDED.with(
                         "too many paths between the streams that source each other; use fewer sources or narrower filters");
     }
 

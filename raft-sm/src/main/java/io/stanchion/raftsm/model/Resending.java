@@ -270,7 +270,8 @@ public final class Resending {
             reply.addMissing(letter.getLetterSequence());
             return true;
         } else if (stream.hasTooManyFiltersFor(subject)) {
-            return refuse(stream, StreamDeadLetters.TOO_MANY_FILTERS);
+            reply.setError(StreamDeadLetters.tooManyFiltersIn(stream));
+            return false;
         }
         int filters = stream.consumers().candidatesFor(subject).filters();
         stream.askingWork().spend(new MatchingCost(subject).of(filters));

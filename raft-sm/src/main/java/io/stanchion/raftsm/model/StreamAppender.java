@@ -336,7 +336,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         if (conditions.hasExpectedLastSubjectSequence()) {
             long actual = lastOfSubject(conditions.getExpectedSubject());
             if (actual == WorkBudget.UNFINISHED) {
-                return JetStreamError.STORE_FAILED.with(
+                return JetStreamError.STORE_WORK_EXCEEDED.with(
                         "too many subjects to search for the expected last sequence, use a narrower subject");
             } else if (actual != conditions.getExpectedLastSubjectSequence()) {
                 return JetStreamError.WRONG_LAST_SEQUENCE.with(actual);

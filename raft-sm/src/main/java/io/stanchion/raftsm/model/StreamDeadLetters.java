@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves pending messages of JetStream consumers to other streams of their accounts, for one command. Owned by the apply thread. */
 public final class StreamDeadLetters {
-    static final String TOO_MANY_FILTERS = "has too many filters to compare with the subject; delete some consumers";
-
-    private static final ApiError OVERLOADED =
-            JetStreamError.STORE_FAILED.with("too many subjects and filters to search at once; use fewer wildcards");
+    private static final ApiError OVERLOADED = JetStreamError.STORE_WORK_EXCEEDED.with(
+            "too many subjects and filters to search at once; use fewer wildcards");
 
     private final MachineState state;
     private final EffectCollector out;
@@ -147,7 +145,7 @@ public final class StreamDeadLetters {
                 && target.hasTooManyFiltersFor(record.subject())) {
             int filters = target.consumers().candidatesFor(record.subject()).filters();
             target.askingWork().spend(filters); // they were counted, but not matched
-            return errorOf(target, TOO_MANY_FILTERS);
+            return tooManyFiltersIn(target);
         } else if (config.getRetention() == StreamConfig.Retention.INTEREST
                 && !target.neededOf(record.subject(), target.askingWork())
                         .test(target.content().last() + 1)) {
@@ -165,6 +163,12 @@ public final class StreamDeadLetters {
         Refusal refusal = state.budget()
                 .refusal(data.owner(), MemoryCost.ofLargeMessage(data.owner().user()));
         return refusal == null ? null : JetStreamError.ofRefusal(refusal);
+    }
+
+    static ApiError tooManyFiltersIn(Stream stream) {
+        return JetStreamError.STORE_WORK_EXCEEDED.with(
+                "stream " + stream.config().getName()
+                        + " has too many filters to compare with the subject; delete some consumers");
     }
 
     static ApiError errorOf(Stream stream, String problem) {

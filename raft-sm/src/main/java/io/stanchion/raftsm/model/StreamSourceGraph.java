@@ -136,7 +136,7 @@ final class StreamSourceGraph {
                     .mapToInt(reader -> reader.filter.patterns().size())
                     .sum();
             if (ofOthers + origin.getValue() > FILTERS_MAX) {
-                return JetStreamError.INVALID_CONFIG.with("stream " + origin.getKey()
+                return JetStreamError.CONFIG_WORK_EXCEEDED.with("stream " + origin.getKey()
                         + " has too many mirrors and sources, maximum allowed is " + FILTERS_MAX + " filters in total");
             }
         }
@@ -169,7 +169,7 @@ final class StreamSourceGraph {
             for (StreamSource source : sources.getOrDefault(target, List.of())) {
                 String origin = source.getName();
                 if (copies.merge(origin, 1 + copies.getOrDefault(target, 0), Integer::sum) > COPIES_MAX) {
-                    return JetStreamError.INVALID_CONFIG.with(
+                    return JetStreamError.CONFIG_WORK_EXCEEDED.with(
                             "a message of stream " + origin + " could be copied more than " + COPIES_MAX
                                     + " times; use fewer sources, with several subject transforms each");
                 } else if (uncountedReaders.merge(origin, -1, Integer::sum) == 0) {

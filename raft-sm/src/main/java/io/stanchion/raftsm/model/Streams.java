@@ -381,7 +381,7 @@ public final class Streams {
             if (other != stream && added.overlapsAny(other.config().getSubjectsList())) {
                 return JetStreamError.SUBJECTS_OVERLAP.toProto();
             } else if (added.isExhausted()) {
-                return JetStreamError.INVALID_CONFIG.with(
+                return JetStreamError.CONFIG_WORK_EXCEEDED.with(
                         "too many subjects to compare in the streams of this account, use fewer");
             }
         }

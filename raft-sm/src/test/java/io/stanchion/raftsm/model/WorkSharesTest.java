@@ -110,7 +110,7 @@ class WorkSharesTest {
 
         assertThat(apply(in(EVE, expectNoneOf("s.*.none"))).getExceptionsList())
                 .extracting(unstored -> JetStreamError.of(unstored.getError()))
-                .containsExactly(JetStreamError.STORE_FAILED);
+                .containsExactly(JetStreamError.STORE_WORK_EXCEEDED);
     }
 
     @Test

@@ -154,7 +154,7 @@ final class LatencyTracker implements AutoCloseable {
     private synchronized @Nullable Half pair(Subject crossing, Half half) {
         Half present = halves.get(crossing);
         if (present == null) {
-            halves.put(crossing, half);
+            halves.putReportingEviction(crossing, half);
             return null;
         }
         return present instanceof Reported && half instanceof Reported ? null : halves.remove(crossing);

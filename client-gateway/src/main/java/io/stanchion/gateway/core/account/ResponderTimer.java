@@ -59,7 +59,7 @@ public final class ResponderTimer {
     public void onDelivered(Message request, Subject reply) {
         if (isFromOtherServer(request)) {
             synchronized (this) {
-                deliveries.put(RoutedReplyPrefix.strip(reply), nanoTime.getAsLong());
+                deliveries.putReportingEviction(RoutedReplyPrefix.strip(reply), nanoTime.getAsLong());
             }
         }
     }

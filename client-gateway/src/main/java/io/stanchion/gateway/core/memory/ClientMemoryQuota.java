@@ -4,7 +4,7 @@ import io.stanchion.limit.Limit;
 import io.stanchion.memory.FairShare;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -36,7 +36,7 @@ public final class ClientMemoryQuota {
     private final AccountLimit accountLimit;
 
     /** Set before other threads get the quota. */
-    private Consumer<Owner> onExceeded = owner -> {};
+    private BiConsumer<Owner, String> onExceeded = (owner, format) -> {};
 
     private final Object lock = new Object();
 
@@ -128,13 +128,13 @@ public final class ClientMemoryQuota {
 
     /** Lets a new quota record each refusal of {@link #tryTake}. Otherwise its callers record what follows from one. */
     public ClientMemoryQuota reportingAs(Limit limit, MemoryPlan plan) {
-        onExceeded = owner -> plan.limitCounters()
-                .record(limit, "a share of the memory is used up account={} user={}", owner.account(), owner.user());
+        onExceeded = (owner, format) -> plan.limitCounters().record(limit, format, owner.account(), owner.user());
         return this;
     }
 
-    void reportExceeded(Owner owner) {
-        onExceeded.accept(owner);
+    /** The arguments of the format are the account and the user. */
+    void report(Owner owner, String format) {
+        onExceeded.accept(owner, format);
     }
 
     /** Makes this memory smaller by the size of the other one, so that their sum does not grow. Idempotent; revokes no reservation. */
@@ -152,7 +152,7 @@ public final class ClientMemoryQuota {
     public boolean tryTake(Owner owner, long bytes, long connectionBytes) {
         boolean isTaken = tryTakeShare(owner, bytes, connectionBytes);
         if (!isTaken) {
-            reportExceeded(owner);
+            report(owner, "a share of the memory is used up account={} user={}");
         }
         return isTaken;
     }

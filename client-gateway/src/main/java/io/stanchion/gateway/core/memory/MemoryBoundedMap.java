@@ -77,10 +77,10 @@ public final class MemoryBoundedMap<V> {
         usedBytes += bytes;
     }
 
-    /** As {@link #put}, for a map whose evictions lose replies. A lack of memory is always reported; this also reports too many entries. */
+    /** As {@link #put}, for a map whose evictions lose replies or measurements. A lack of memory is always reported; this also reports too many entries. */
     public void putReportingEviction(Subject key, V value) {
         if (entries.size() >= sizeMax && charge != null && !entries.containsKey(key)) {
-            charge.reportExceeded();
+            charge.reportEviction();
         }
         put(key, value);
     }

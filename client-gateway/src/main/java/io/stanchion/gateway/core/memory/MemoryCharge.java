@@ -11,6 +11,10 @@ public final class MemoryCharge {
         this.owner = owner;
     }
 
+    public ClientMemoryQuota.Owner owner() {
+        return owner;
+    }
+
     public long bytes() {
         return bytes;
     }
@@ -29,8 +33,8 @@ public final class MemoryCharge {
         return true;
     }
 
-    void reportExceeded() {
-        memory.reportExceeded(owner);
+    void reportEviction() {
+        memory.report(owner, "forgot the oldest open request, because too many are unanswered account={} user={}");
     }
 
     /** Returns all reserved bytes. The charge can be used again afterwards. */

@@ -92,7 +92,7 @@ final class RoutedReplies {
 
     private synchronized void remember(Subject reply, Subject routed) {
         latestNanos = nanoTime.getAsLong();
-        remembered.put(reply, new Remembered(routed, latestNanos));
+        remembered.putReportingEviction(reply, new Remembered(routed, latestNanos));
         isRemembering = true;
     }
 

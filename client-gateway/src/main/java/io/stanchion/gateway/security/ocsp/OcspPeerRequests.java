@@ -1,6 +1,8 @@
 package io.stanchion.gateway.security.ocsp;
 
 import io.stanchion.gateway.security.ocsp.OcspLookupException.Reason;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ final class OcspPeerRequests {
 
     private final OcspHttpClient http;
     private final OcspPeerCache cache;
+    private final LimitCounters limitCounters;
 
     // Guarded by this.
     private final Map<Key, CompletableFuture<OcspStatus>> inFlight = new HashMap<>();
@@ -26,9 +29,10 @@ final class OcspPeerRequests {
 
     private record Key(String fingerprint, List<String> responders, OcspPeerSettings rules) {}
 
-    OcspPeerRequests(OcspHttpClient http, OcspPeerCache cache) {
+    OcspPeerRequests(OcspHttpClient http, OcspPeerCache cache, LimitCounters limitCounters) {
         this.http = http;
         this.cache = cache;
+        this.limitCounters = limitCounters;
     }
 
     OcspPeerCache cache() {
@@ -51,6 +55,10 @@ final class OcspPeerRequests {
             if (running != null) {
                 return running;
             } else if (countByIssuer.getOrDefault(issuer, 0) >= REQUESTS_PER_ISSUER_MAX || !hasRoomBelow(paths)) {
+                limitCounters.record(
+                        Limit.OCSP_REQUESTS,
+                        "too many certificates wait for their OCSP responder issuer={}",
+                        issuer.getSubjectX500Principal());
                 return CompletableFuture.failedFuture(new OcspLookupException(
                         Reason.OVERLOADED, "too many certificates wait for their responder; connect again"));
             }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.security.ocsp;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.thread.Threads;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OcspService implements AutoCloseable {
     private final InstantSource clock;
+    private final LimitCounters limitCounters;
     private final List<Supplier<List<OcspStaple>>> ports = new CopyOnWriteArrayList<>();
 
     /** Its threads resolve host names, verify signatures and write files. They end when they are idle, and the limit of requests bounds them. */
@@ -37,8 +39,9 @@ public final class OcspService implements AutoCloseable {
     private @Nullable OcspHttpClient http;
     private boolean isClosed;
 
-    public OcspService(InstantSource clock) {
+    public OcspService(InstantSource clock, LimitCounters limitCounters) {
         this.clock = clock;
+        this.limitCounters = limitCounters;
     }
 
     /** Applies to the cache, and to certificates that are loaded from now on. May block. */
@@ -124,7 +127,7 @@ public final class OcspService implements AutoCloseable {
         if (peers == null) {
             OcspPeerCache cache = new OcspPeerCache();
             cache.configure(settings);
-            peers = new OcspPeerRequests(http(), cache);
+            peers = new OcspPeerRequests(http(), cache, limitCounters);
         }
         return peers;
     }

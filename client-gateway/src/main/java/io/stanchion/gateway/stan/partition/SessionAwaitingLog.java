@@ -149,7 +149,6 @@ final class SessionAwaitingLog implements ReplicatedLog {
         }
     }
 
-    /** The refusal is not passed to the client. The partitions that know the session answer its ping. */
     private Refusal.Code onOverloaded() {
         limitCounters.record(
                 Limit.HELD_REQUESTS,
@@ -157,6 +156,7 @@ final class SessionAwaitingLog implements ReplicatedLog {
         return Refusal.Code.OVERLOADED;
     }
 
+    /** The refusal is not passed to the client. The partitions that know the session answer its ping. */
     private void ping(CommandProto command, Consumer<ReplyProto> onReply) {
         ByteString connId = command.getPingSession().getConnId();
         if (!lookup.isEnabled() || isRegistered(connId) || isLost(connId)) {

@@ -3,6 +3,8 @@ package io.stanchion.gateway.security.ocsp;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
@@ -23,7 +25,7 @@ class OcspPeerCheckTest extends OcspTestBase {
     private OcspService service = newService();
 
     private OcspService newService() {
-        return new OcspService(() -> Instant.now().plus(ahead));
+        return new OcspService(() -> Instant.now().plus(ahead), new LimitCounters());
     }
 
     private CompletableFuture<Optional<String>> begin(String name, String option) throws Exception {
@@ -137,7 +139,8 @@ class OcspPeerCheckTest extends OcspTestBase {
     @Test
     void shouldLeaveRoomBesideSeveralAuthoritiesThatMakeManyIssuers() throws Exception {
         var root = authority.chain(OpensslAuthority.ROOT).get(0);
-        var requests = new OcspPeerRequests(new OcspHttpClient(task -> {}, Instant::now), new OcspPeerCache());
+        var requests = new OcspPeerRequests(
+                new OcspHttpClient(task -> {}, Instant::now), new OcspPeerCache(), new LimitCounters());
         for (String name : List.of("a", "b", "c", "d")) {
             var team = authority.chain(authority.issue(name, Answer.GOOD)).get(0);
             for (int made = 0; made < 3; made++) {
@@ -163,13 +166,15 @@ class OcspPeerCheckTest extends OcspTestBase {
         var root = authority.chain(OpensslAuthority.ROOT).get(0);
         var team = authority.chain(authority.issue("team", Answer.GOOD)).get(0);
         var stalled = new OcspHttpClient(task -> {}, Instant::now);
-        var requests = new OcspPeerRequests(stalled, new OcspPeerCache());
+        var limits = new LimitCounters();
+        var requests = new OcspPeerRequests(stalled, new OcspPeerCache(), limits);
         for (int i = 0; i < 128; i++) {
             assertThat(fetch(requests, team, i)).isNotDone();
         }
 
         assertThat(fetch(requests, team, 128)).isCompletedExceptionally();
         assertThat(fetch(requests, root, 128)).isNotDone();
+        assertThat(limits.count(Limit.OCSP_REQUESTS)).isOne();
     }
 
     private CompletableFuture<OcspStatus> fetch(

@@ -22,6 +22,7 @@ import io.stanchion.gateway.security.ocsp.OcspSettings.Mode;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** Staples and checks at a real port, and the renewal of staples with a clock that can jump. */
 class OcspPortTest extends OcspTestBase {
     private volatile Duration ahead = Duration.ZERO;
-    private final OcspService service = new OcspService(() -> Instant.now().plus(ahead));
+    private final OcspService service = new OcspService(() -> Instant.now().plus(ahead), new LimitCounters());
     private final Accounts accounts = new Accounts();
 
     @AfterEach

@@ -5,6 +5,7 @@ import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.DeliverySize;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.node.raft.RefusalRecorder;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.QualifiedName;
@@ -67,6 +68,7 @@ final class DeadLetters {
     private final MessageReader reader;
     private final LongFunction<String> clientOf;
     private final StanCounters counters;
+    private final RefusalRecorder refusals;
     private final LeaderClocks clocks;
 
     DeadLetters(
@@ -86,6 +88,7 @@ final class DeadLetters {
         this.reader = context.reader();
         this.clientOf = context.clientOf();
         this.counters = context.counters();
+        this.refusals = new RefusalRecorder(context.memory().limitCounters());
         this.clocks = context.clocks();
     }
 
@@ -236,6 +239,7 @@ final class DeadLetters {
             if (stream != null) {
                 logResult(message, stream, answer);
             } else if (answer.hasRefusal()) {
+                refusals.onRefusal(QualifiedName.accountOf(channel), answer.getRefusal());
                 warnRefused(message, channel, StanErrors.of(answer.getRefusal()));
             } else if (!answer.getLate()) {
                 counters.onExhausted(!channel.isEmpty());
@@ -247,6 +251,7 @@ final class DeadLetters {
     private void logResult(ExhaustedMessage message, ExhaustedMessage.OfStream stream, DeadLetterReply answer) {
         if (answer.hasError()) {
             counters.onDeadLetterRefused();
+            refusals.onError(stream.account(), answer.getError(), 1);
             warn(
                     message,
                     stream,

@@ -11,9 +11,10 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.UnstoredRecords;
 
 /** Records the limits behind the refusals that this node's proposals get. So apply records nothing, and only one node counts a refusal. Thread-safe. */
-record RefusalRecorder(LimitCounters counters) {
+public record RefusalRecorder(LimitCounters counters) {
     private static final String FORMAT = "refused a request: {} account={}";
 
+    /** Skips dead letters: one command has those of several accounts, so the leader records each. */
     void onReply(String account, ReplyProto reply) {
         if (reply.hasRefusal()) {
             onRefusal(account, reply.getRefusal());
@@ -25,6 +26,8 @@ record RefusalRecorder(LimitCounters counters) {
             }
         } else if (reply.getConsumer().hasError() && !reply.getConsumer().getNeedsFullOverlapCheck()) {
             onError(account, reply.getConsumer().getError(), 1);
+        } else if (reply.getResend().hasError()) {
+            onError(account, reply.getResend().getError(), 1);
         } else {
             for (RefusedRecord record : reply.getAppend().getRefusedList()) {
                 onRefusal(account, record.getRefusal());
@@ -32,7 +35,7 @@ record RefusalRecorder(LimitCounters counters) {
         }
     }
 
-    void onRefusal(String account, Refusal refusal) {
+    public void onRefusal(String account, Refusal refusal) {
         Limit limit = switch (refusal.getCode()) {
             case OVERLOADED -> Limit.LOG_OVERLOAD;
             case NO_LEADER -> Limit.LEADER_WAIT;
@@ -48,7 +51,7 @@ record RefusalRecorder(LimitCounters counters) {
         }
     }
 
-    private void onError(String account, ApiError error, int count) {
+    public void onError(String account, ApiError error, int count) {
         Limit limit = switch (JetStreamError.of(error)) {
             case ACCOUNT_RESOURCES_EXCEEDED,
                     INSUFFICIENT_RESOURCES,
@@ -59,10 +62,8 @@ record RefusalRecorder(LimitCounters counters) {
                     TOO_MANY_CONSUMERS -> Limit.JETSTREAM_QUOTA;
             case MAX_MESSAGES_EXCEEDED, MAX_BYTES_EXCEEDED, MAX_MESSAGES_PER_SUBJECT_EXCEEDED -> Limit.STREAM_FULL;
             case RESOURCES_EXHAUSTED -> Limit.MAX_MEMORY;
-            case COUNTER_OVERLOADED -> Limit.APPLY_WORK;
-            // nats-server has no codes for the limits on work, so they share those of other errors.
-            case INVALID_CONFIG, CONSUMER_CREATE_FAILED, STORE_FAILED ->
-                error.getArgument().contains("too many ") ? Limit.APPLY_WORK : null;
+            case COUNTER_OVERLOADED, CONFIG_WORK_EXCEEDED, CONSUMER_WORK_EXCEEDED, STORE_WORK_EXCEEDED ->
+                Limit.APPLY_WORK;
             default -> null;
         };
         if (limit != null) {

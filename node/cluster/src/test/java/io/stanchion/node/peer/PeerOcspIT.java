@@ -10,6 +10,7 @@ import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.ocsp.OcspSettings.Stapling;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
@@ -126,10 +127,12 @@ class PeerOcspIT extends OcspTestBase {
     }
 
     private Node start(String name, Stapling stapling) throws IOException {
-        OcspService ocsp = new OcspService(() -> {
-            clockReaders.add(Thread.currentThread().getName());
-            return Instant.now().plus(ahead);
-        });
+        OcspService ocsp = new OcspService(
+                () -> {
+                    clockReaders.add(Thread.currentThread().getName());
+                    return Instant.now().plus(ahead);
+                },
+                new LimitCounters());
         ocsp.configure(new OcspSettings(stapling, OcspSettings.Cache.DEFAULTS, directory.resolve(name)));
         PeerTls tls = PeerTls.with(identity(name));
         tls.useOcsp(ocsp);

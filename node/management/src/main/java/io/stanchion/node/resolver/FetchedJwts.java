@@ -3,6 +3,8 @@ package io.stanchion.node.resolver;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.io.IoErrors;
@@ -36,6 +38,7 @@ final class FetchedJwts implements AutoCloseable {
 
     private final Path directory;
     private final long tokenBytesMax;
+    private final LimitCounters limitCounters;
     private final Lock lock = new ReentrantLock();
 
     // Guarded by the lock
@@ -53,15 +56,17 @@ final class FetchedJwts implements AutoCloseable {
     /** Changed under the lock. */
     private volatile JwtAuthenticator jwtAuthenticator;
 
-    FetchedJwts(Path directory, JwtAuthenticator jwtAuthenticator, long tokenBytesMax) {
+    FetchedJwts(Path directory, JwtAuthenticator jwtAuthenticator, long tokenBytesMax, LimitCounters limitCounters) {
         this.directory = directory;
         this.jwtAuthenticator = jwtAuthenticator;
         this.tokenBytesMax = tokenBytesMax;
+        this.limitCounters = limitCounters;
     }
 
     /** Reads the directory, creating it if necessary. */
     static FetchedJwts open(Path directory, JwtAuthenticator jwtAuthenticator, MemoryPlan memory) throws IOException {
-        FetchedJwts opened = new FetchedJwts(directory, jwtAuthenticator, memory.bytes(MemoryPool.JWT_TEXT));
+        FetchedJwts opened =
+                new FetchedJwts(directory, jwtAuthenticator, memory.bytes(MemoryPool.JWT_TEXT), memory.limitCounters());
         try {
             PrivateDirectory.createChild(directory);
             JwtFile.allIn(directory.resolve(REMOVED)).forEach(opened::loadRemoved);
@@ -161,6 +166,7 @@ final class FetchedJwts implements AutoCloseable {
         String key = account.head().subject();
         AccountJwt present = find(key);
         if (present == null && tokenBytes + account.token().length() > tokenBytesMax) {
+            limitCounters.record(Limit.ACCOUNT_MEMORY, "refused an account; raise STANCHION_HEAP account={}", key);
             throw new JwtException("does not fit into the memory for accounts; raise STANCHION_HEAP");
         } else if (present != null && present.head().issuedAt() > account.head().issuedAt()) {
             throw new JwtException("was issued before the one that is in use");

@@ -3,6 +3,8 @@ package io.stanchion.node.resolver;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.security.jwt.AccountJwtFetcher;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.thread.Threads;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,12 +31,14 @@ final class JwtFetchQueue implements AccountJwtFetcher {
 
     private static final Logger log = LoggerFactory.getLogger(JwtFetchQueue.class);
     private static final int RESULTS_MAX = 1_024;
+    private static final String TIMED_OUT = "the account server has not answered in time";
 
     private final FairExecutor threads =
             new FairExecutor(Threads.numberedDaemons("account-fetch"), ConcurrencyLimits.of(FETCHES_MAX));
     private final UnaryOperator<String> fetch;
     private final Duration waitMax;
     private final LongSupplier nanoTime;
+    private final LimitCounters limitCounters;
 
     /** The logins that wait for a running fetch, by account key. They hold no thread. Guarded by this. */
     private final Map<String, Set<CompletableFuture<String>>> running = new HashMap<>();
@@ -48,10 +52,11 @@ final class JwtFetchQueue implements AccountJwtFetcher {
      * @param fetch blocks while it fetches the account with a key, and returns the reason of a failure or an empty text
      * @param waitMax the time after which a login fails without its result
      */
-    JwtFetchQueue(UnaryOperator<String> fetch, Duration waitMax, LongSupplier nanoTime) {
+    JwtFetchQueue(UnaryOperator<String> fetch, Duration waitMax, LongSupplier nanoTime, LimitCounters limitCounters) {
         this.fetch = fetch;
         this.waitMax = waitMax;
         this.nanoTime = nanoTime;
+        this.limitCounters = limitCounters;
     }
 
     @Override
@@ -62,9 +67,11 @@ final class JwtFetchQueue implements AccountJwtFetcher {
         failure.whenComplete((text, cancellation) -> {
             threads.cancel(task);
             leave(key, failure);
+            if (TIMED_OUT.equals(text)) {
+                limitCounters.record(Limit.ACCOUNT_FETCH, "refused a login from {}: {} account={}", ip, text, key);
+            }
         });
-        return failure.completeOnTimeout(
-                "the account server has not answered in time", waitMax.toMillis(), TimeUnit.MILLISECONDS);
+        return failure.completeOnTimeout(TIMED_OUT, waitMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void shareOrFetch(String key, CompletableFuture<String> login) {

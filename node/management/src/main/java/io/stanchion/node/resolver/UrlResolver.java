@@ -68,7 +68,7 @@ final class UrlResolver implements AccountResolver {
         this.jwts = jwts;
         this.endpoints = new ClaimEndpoints(system);
         this.updates = new ClaimUpdates(endpoints, replies, this::onNotification);
-        this.fetches = new JwtFetchQueue(this::fetchForLogin, LOGIN_WAIT_MAX, System::nanoTime);
+        this.fetches = new JwtFetchQueue(this::fetchForLogin, LOGIN_WAIT_MAX, System::nanoTime, system.limitCounters());
         this.refreshInterval = config.resolver().compareInterval();
         this.configured = Stream.concat(Stream.of(config.system(), config.streaming()), config.moreStreaming().stream())
                 .filter(key -> Nkey.parse(Nkey.Role.ACCOUNT, key) != null)

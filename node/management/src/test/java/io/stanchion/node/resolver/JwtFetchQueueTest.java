@@ -4,6 +4,8 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +20,8 @@ class JwtFetchQueueTest {
     private final AtomicLong nanos = new AtomicLong();
     private final List<String> fetched = new CopyOnWriteArrayList<>();
     private final Semaphore answers = new Semaphore(0);
-    private final JwtFetchQueue queue = new JwtFetchQueue(this::fetch, TIMEOUT, nanos::get);
+    private final LimitCounters limits = new LimitCounters();
+    private final JwtFetchQueue queue = new JwtFetchQueue(this::fetch, TIMEOUT, nanos::get, limits);
 
     private String fetch(String key) {
         fetched.add(key);
@@ -92,8 +95,9 @@ class JwtFetchQueueTest {
 
     @Test
     void shouldFailALoginWhoseFetchDoesNotEnd() {
-        JwtFetchQueue impatient = new JwtFetchQueue(this::fetch, Duration.ofMillis(1), nanos::get);
+        JwtFetchQueue impatient = new JwtFetchQueue(this::fetch, Duration.ofMillis(1), nanos::get, limits);
 
         assertThat(impatient.tryFetch("A", "client").join()).contains("has not answered in time");
+        await().until(() -> limits.count(Limit.ACCOUNT_FETCH) == 1);
     }
 }

@@ -16,6 +16,8 @@ import io.stanchion.gateway.security.jwt.Jwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
+import io.stanchion.limit.Limit;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.AccountsConfig;
@@ -296,12 +298,14 @@ class UrlResolverTest {
 
     @Test
     void shouldRefuseNewAccountsButNotUpdatesWhenItsMemoryIsFull() throws Exception {
+        LimitCounters limits = new LimitCounters();
         FetchedJwts jwts = new FetchedJwts(
-                directory, newAuthenticator(), operator.accountJwt().length());
+                directory, newAuthenticator(), operator.accountJwt().length(), limits);
         jwts.save(jwts.read(operator.accountJwt()));
         AccountJwt another = jwts.read(operator.withNewAccount().accountJwt());
 
         assertThatThrownBy(() -> jwts.save(another)).hasMessageContaining("STANCHION_HEAP");
+        assertThat(limits.count(Limit.ACCOUNT_MEMORY)).isOne();
         jwts.save(jwts.read(operator.accountJwt(200, ",\"revocations\":{\"*\":100}")));
 
         assertThat(issuedAt(jwts.jwtAuthenticator())).isEqualTo(200);

@@ -13,6 +13,7 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
@@ -203,6 +204,26 @@ class StreamDeadLetterIT {
         assertThat(run("resend", "many", "C", "--letters", "late"))
                 .as("the new consumer has not reached message 7")
                 .contains("skipped 1 of the letters", "could not be sent back: 1");
+    }
+
+    @Test
+    void shouldCountTheLimitThatHoldsALetterBack() throws Exception {
+        shop.addStream(StreamConfiguration.builder()
+                .name("full")
+                .subjects("full.>")
+                .maxMessages(1)
+                .discardPolicy(DiscardPolicy.New)
+                .build());
+        createStream("held", RetentionPolicy.Limits);
+        shop.jetStream().publish("full.a", new byte[1]);
+        shop.jetStream().publish("held.a", new byte[1]);
+
+        create("held", "C", "full.>").next().term();
+
+        await().untilAsserted(() -> assertThat(cluster.nodes())
+                .flatMap(node -> node.metrics())
+                .anyMatch(line -> line.contains("stream_full") && !line.endsWith(" 0.0")));
+        shop.deleteStream("held");
     }
 
     @Test

@@ -261,6 +261,9 @@ class RestrictedClientsIT {
             responder.publish("_INBOX.busy.last", "", "");
             requester.await("_INBOX.busy.last");
             assertThat(requester.messages()).isEmpty();
+            assertThat(cluster.nodes())
+                    .flatMap(TestNode::metrics)
+                    .anyMatch(line -> line.contains("forgotten_requests") && !line.endsWith(" 0.0"));
         }
     }
 
