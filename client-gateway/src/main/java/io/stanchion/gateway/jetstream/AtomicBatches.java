@@ -36,7 +36,6 @@ final class AtomicBatches {
 
     private static final byte[] EMPTY = {};
 
-    private final JetStreamContext context;
     private final OpenBatches<Staged> open;
     private final AdvisoryPublisher advisories;
     private final int messagesMax;
@@ -100,7 +99,6 @@ final class AtomicBatches {
 
     AtomicBatches(JetStreamContext context, AdvisoryPublisher advisories) {
         PublishBatchLimits limits = context.resources().batchLimits();
-        this.context = context;
         this.open = new OpenBatches<>(context, limits.withDefaults(OPEN_PER_STREAM_DEFAULT, OPEN_DEFAULT));
         this.advisories = advisories;
         this.messagesMax = limits.messagesMax();
