@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 record Build(String name, Path launcher, Path jars) {
     /** The commit from which the suite upgrades. CONTRIBUTING.md says when it may move forward. */
-    private static final String BASELINE = "7736605e58c538923de6dcb78e4db849a2ff8ffd";
+    private static final String BASELINE = "a37bf1a06407948efd2fd569070a50cb5910707d";
 
     /** The build may have to download the dependencies of its time. */
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
