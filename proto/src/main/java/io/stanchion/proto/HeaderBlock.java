@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -75,6 +77,19 @@ public final class HeaderBlock {
         return valueAt(last);
     }
 
+    /** The {@link #value} of each name with this prefix, by the rest of the name, in the order of the block. Reads the block once. */
+    public Map<String, ByteString> firstValues(String prefix) {
+        Map<String, ByteString> values = new LinkedHashMap<>();
+        forEachLine(line -> {
+            int colon = line.startsWith(prefix) ? line.indexOf(':') : -1;
+            if (colon >= 0) {
+                values.putIfAbsent(
+                        line.substring(prefix.length(), colon), withoutLeadingSpaces(line, colon + 1, line.length()));
+            }
+        });
+        return values;
+    }
+
     /** Returns the index behind the colon, or -1. */
     private int findValue(String name, int from) {
         for (int at = block.indexOf(name, from); at >= 0 && at < block.length(); at = block.indexOf(name, at + 1)) {
@@ -86,11 +101,15 @@ public final class HeaderBlock {
     }
 
     private ByteString valueAt(int index) {
-        int start = index;
-        while (block.startsWith(" ", start)) {
+        return index < 0 ? ByteString.EMPTY : withoutLeadingSpaces(block, index, lineEnd(index));
+    }
+
+    private static ByteString withoutLeadingSpaces(String text, int from, int end) {
+        int start = from;
+        while (text.startsWith(" ", start)) {
             start++;
         }
-        return start < 0 ? ByteString.EMPTY : ByteString.copyFrom(block.substring(start, lineEnd(start)), ISO_8859_1);
+        return ByteString.copyFrom(text.substring(start, end), ISO_8859_1);
     }
 
     private int lineEnd(int from) {

@@ -101,12 +101,12 @@ final class ApiCall {
                 + (replyTo == null ? 0 : replyTo.subject().length());
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX) {
             fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
-        } else if (NatsHeaderCursor.requireLaterApi(request)) {
+        } else if (RequestFields.requireLaterApi(request)) {
             fail(JetStreamError.API_LEVEL_REQUIRED.toProto());
         } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes))) {
             fail(JetStreamError.UNAVAILABLE.toProto());
         } else {
-            body = NatsHeaderCursor.bodyOf(request);
+            body = RequestFields.bodyOf(request);
             streamIdentity = request.headers().text(OriginApi.IDENTITY);
             AckBatch.sendAll();
             service.publishers().afterSilentPublishes(request, () -> execute(handler, this));

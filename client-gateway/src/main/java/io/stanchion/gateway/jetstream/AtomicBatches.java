@@ -55,7 +55,7 @@ final class AtomicBatches {
                     ? null
                     : new Headers(
                             id,
-                            NatsHeaderCursor.parseNumber(headers.text("Nats-Batch-Sequence")),
+                            RequestFields.parseNumber(headers.text("Nats-Batch-Sequence")),
                             headers.has(COMMIT) ? headers.text(COMMIT) : null);
         }
 

@@ -83,7 +83,7 @@ record CronExpression(long seconds, long minutes, long hours, long days, long mo
     }
 
     private static long valueOf(String text, long min, List<String> names) {
-        return names.contains(text) ? min + names.indexOf(text) : NatsHeaderCursor.parseNumber(text);
+        return names.contains(text) ? min + names.indexOf(text) : RequestFields.parseNumber(text);
     }
 
     private static void require(boolean condition) throws ApiException {

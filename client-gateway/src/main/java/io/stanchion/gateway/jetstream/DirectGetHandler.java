@@ -58,7 +58,7 @@ final class DirectGetHandler {
         if (replyTo == null) {
             return;
         }
-        if (NatsHeaderCursor.requireLaterApi(request)) {
+        if (RequestFields.requireLaterApi(request)) {
             responses.sendStatus(replyTo, ApiResponseSender.API_LEVEL_REQUIRED);
             return;
         }
@@ -69,7 +69,7 @@ final class DirectGetHandler {
             responses.sendStatus(replyTo, ApiResponseSender.CHANNEL_NOT_PERMITTED);
             return;
         }
-        byte[] body = NatsHeaderCursor.bodyOf(request, REQUEST_BYTES_MAX + 1);
+        byte[] body = RequestFields.bodyOf(request, REQUEST_BYTES_MAX + 1);
         Get get = new Get(stream, request.subject(), replyTo, sender, context.newCharge(sender));
         long requestBytes =
                 (long) request.subject().length() + replyTo.subject().length() + body.length;

@@ -34,10 +34,10 @@ record FastBatchControl(String id, long flow, boolean allowsGaps, long sequence,
             tokens[i] = text.substring(dot + 1, end);
             end = dot;
         }
-        long flow = NatsHeaderCursor.parseNumber(tokens[1]);
+        long flow = RequestFields.parseNumber(tokens[1]);
         boolean allowsGaps = tokens[2].equals("ok");
-        long sequence = NatsHeaderCursor.parseNumber(tokens[3]);
-        long number = NatsHeaderCursor.parseNumber(tokens[4]);
+        long sequence = RequestFields.parseNumber(tokens[3]);
+        long number = RequestFields.parseNumber(tokens[4]);
         ApiException.refuseIf(
                 number < 0 || number >= OPERATIONS.size() || !(allowsGaps || tokens[2].equals("fail")),
                 JetStreamError.FAST_PATTERN_INVALID);

@@ -58,7 +58,7 @@ final class JetStreamAckHandler {
         }
         String consumer = names.find(subject.array(), consumerStart, consumerEnd - consumerStart);
         AckBatch batch = AckBatch.of(context, responses, stream, consumer, Objects.requireNonNull(ack.sender()));
-        String body = isPlain(ack) ? PLAIN : new String(NatsHeaderCursor.smallBodyOf(ack), StandardCharsets.UTF_8);
+        String body = isPlain(ack) ? PLAIN : new String(RequestFields.smallBodyOf(ack), StandardCharsets.UTF_8);
         boolean isNext = body.startsWith(NEXT);
         boolean isDone = isNext || body.equals(PLAIN) || body.equals("+OK");
         if (isDone) {
@@ -149,8 +149,8 @@ final class JetStreamAckHandler {
                 .setStream(stream)
                 .setConsumer(tokens[tokens.length - 2])
                 .setFlowControl(tokens[tokens.length - 1])
-                .setFlowControlAcked(Math.max(
-                        0, NatsHeaderCursor.parseNumber(answer.headers().text("Nats-Last-Stream"))));
+                .setFlowControlAcked(
+                        Math.max(0, RequestFields.parseNumber(answer.headers().text("Nats-Last-Stream"))));
         context.leader()
                 .call(
                         context.newRequest(Caller.loginOf(answer))

@@ -74,8 +74,7 @@ public final class JetStreamAdminClient {
                         null,
                         SubscriptionScope.CLUSTER,
                         reply -> reply.sender() == null // a client must not answer in place of the service
-                                && response.complete(
-                                        new String(NatsHeaderCursor.bodyOf(reply), StandardCharsets.UTF_8)));
+                                && response.complete(new String(RequestFields.bodyOf(reply), StandardCharsets.UTF_8)));
         var unused = response.whenComplete((json, failure) -> interest.close());
         if (!handler.deliver(request.apply(inbox))) {
             response.complete("");

@@ -107,11 +107,11 @@ final class OriginSession implements Subscriber {
         if (ack.length < at + 7 || !ack[at].equals(stream)) {
             return;
         }
-        long stored = NatsHeaderCursor.parseNumber(ack[at + 3]);
-        long timeNanos = NatsHeaderCursor.parseNumber(ack[at + 5]);
+        long stored = RequestFields.parseNumber(ack[at + 3]);
+        long timeNanos = RequestFields.parseNumber(ack[at + 5]);
         Subject subject = message.subject();
         int bytes = message.content().readableBytes();
-        if (NatsHeaderCursor.parseNumber(ack[at + 4]) != consumerSequence + 1 || stored <= sequence) {
+        if (RequestFields.parseNumber(ack[at + 4]) != consumerSequence + 1 || stored <= sequence) {
             isEnded = consumerSequence > 0; // before the first delivery, those from before a reset may still arrive
         } else if (stored > StreamSources.REMOTE_SEQUENCE_MAX
                 || timeNanos < 0
@@ -129,7 +129,7 @@ final class OriginSession implements Subscriber {
                     .build());
             consumerSequence++;
             sequence = stored;
-            pending = Math.max(0, NatsHeaderCursor.parseNumber(ack[at + 6]));
+            pending = Math.max(0, RequestFields.parseNumber(ack[at + 6]));
             isHeard = true;
         }
     }
@@ -155,7 +155,7 @@ final class OriginSession implements Subscriber {
 
     /** A heartbeat shows whether the last deliveries are missing, and repeats an open flow control request. */
     private void onStatus(Message status, @Nullable Subject replyTo) {
-        long delivered = NatsHeaderCursor.parseNumber(status.headers().text("Nats-Last-Consumer"));
+        long delivered = RequestFields.parseNumber(status.headers().text("Nats-Last-Consumer"));
         isHeard |= delivered == consumerSequence;
         isEnded = delivered >= 0 && delivered != consumerSequence;
         String subject = replyTo == null ? status.headers().text("Nats-Consumer-Stalled") : replyTo.toString();

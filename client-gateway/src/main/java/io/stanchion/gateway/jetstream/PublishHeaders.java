@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.HeaderBlock;
@@ -7,21 +8,11 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.TimerConditions;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what the headers of a published message ask of its stream. */
 final class PublishHeaders {
-    /** The headers whose values are read here. If one is repeated, its first value counts. */
-    private static final List<String> WITH_VALUE = List.of(
-            "Msg-Id",
-            "Expected-Last-Subject-Sequence",
-            "Expected-Stream",
-            "Expected-Last-Sequence",
-            "Expected-Last-Subject-Sequence-Subject",
-            "Expected-Last-Msg-Id",
-            "Rollup");
 
     private PublishHeaders() {}
 
@@ -32,20 +23,15 @@ final class PublishHeaders {
      */
     static PublishConditions.@Nullable Builder read(Message message, StreamConfig stream) throws ApiException {
         ApiException.refuseIf(message.headerBytes() > HeaderBlock.STORED_BYTES_MAX, JetStreamError.HEADERS_TOO_LARGE);
+        HeaderBlock headers = message.headers();
+        // A restore takes the positions of sources from this header.
+        ApiException.refuseIf(
+                headers.has(SourceHeaders.NAME) && !RepublishSender.isSenderOf(message),
+                JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
-        NatsHeaderCursor headers = new NatsHeaderCursor(message);
         boolean isAnySet = false;
-        int seenBits = 0;
-        while (headers.next()) {
-            String name = headers.name();
-            // A restore takes the positions of sources from this header.
-            ApiException.refuseIf(
-                    name.equals("Stream-Source") && !RepublishSender.isSenderOf(message),
-                    JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
-            int index = WITH_VALUE.indexOf(name);
-            int bit = index < 0 ? 0 : 1 << index;
-            isAnySet |= (seenBits & bit) == 0 && headers.hasValue() && read(name, headers, stream, conditions);
-            seenBits |= bit;
+        for (var header : headers.firstValues("Nats-").entrySet()) {
+            isAnySet |= !header.getValue().isEmpty() && read(header.getKey(), header.getValue(), stream, conditions);
         }
         ApiException.refuseIf(
                 !conditions.getExpectedSubject().isEmpty() && !conditions.hasExpectedLastSubjectSequence(),
@@ -55,25 +41,25 @@ final class PublishHeaders {
 
     /** Returns false if the header is no condition. */
     private static boolean read(
-            String name, NatsHeaderCursor header, StreamConfig stream, PublishConditions.Builder conditions)
+            String name, ByteString value, StreamConfig stream, PublishConditions.Builder conditions)
             throws ApiException {
         switch (name) {
-            case "Msg-Id" -> conditions.setMessageId(header.value());
+            case "Msg-Id" -> conditions.setMessageId(value);
             case "Expected-Stream" -> {
                 return conditions
-                        .setWrongStream(!header.text().equals(stream.getName()))
+                        .setWrongStream(!value.toStringUtf8().equals(stream.getName()))
                         .getWrongStream();
             }
             case "Expected-Last-Sequence" ->
-                conditions.setExpectedLastSequence(NatsHeaderCursor.parseNumber(header.text()));
+                conditions.setExpectedLastSequence(RequestFields.parseNumber(value.toStringUtf8()));
             case "Expected-Last-Subject-Sequence" ->
-                conditions.setExpectedLastSubjectSequence(NatsHeaderCursor.parseNumber(header.text()));
+                conditions.setExpectedLastSubjectSequence(RequestFields.parseNumber(value.toStringUtf8()));
             case "Expected-Last-Subject-Sequence-Subject" -> {
-                ApiException.refuseIf(!JetStreamFieldRules.isPattern(header.text()), JetStreamError.BAD_REQUEST);
-                conditions.setExpectedSubject(header.text());
+                ApiException.refuseIf(!JetStreamFieldRules.isPattern(value.toStringUtf8()), JetStreamError.BAD_REQUEST);
+                conditions.setExpectedSubject(value.toStringUtf8());
             }
-            case "Expected-Last-Msg-Id" -> conditions.setExpectedLastMessageId(header.value());
-            case "Rollup" -> conditions.setRollup(rollupOf(header.text()));
+            case "Expected-Last-Msg-Id" -> conditions.setExpectedLastMessageId(value);
+            case "Rollup" -> conditions.setRollup(rollupOf(value.toStringUtf8()));
             case "TTL", "Schedule", "Scheduler", "Schedule-Next" ->
                 conditions.setTimers(TimerConditions.getDefaultInstance()); // for TimerHeaderValidator
             case "Batch-Id" -> {

@@ -39,15 +39,10 @@ final class PullRequestHandler {
         }
         if (dot < 0 || dot != path.lastIndexOf('.')) {
             responses.sendNoResponders(inbox, request.subject());
-        } else if (NatsHeaderCursor.requireLaterApi(request)) {
+        } else if (RequestFields.requireLaterApi(request)) {
             responses.sendStatus(inbox, ApiResponseSender.API_LEVEL_REQUIRED);
         } else {
-            pull(
-                    request,
-                    inbox,
-                    path.substring(0, dot),
-                    path.substring(dot + 1),
-                    NatsHeaderCursor.smallBodyOf(request));
+            pull(request, inbox, path.substring(0, dot), path.substring(dot + 1), RequestFields.smallBodyOf(request));
         }
     }
 
@@ -96,7 +91,7 @@ final class PullRequestHandler {
         if (!JsonFieldTypeValidator.isJson(body)) {
             return pull.setPlain(true)
                     .setBatch(Math.max(
-                            1, NatsHeaderCursor.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
+                            1, RequestFields.parseNumber(new String(body, StandardCharsets.ISO_8859_1).strip())));
         }
         JsonFieldTypeValidator options = JsonFieldTypeValidator.read(body);
         return pull.setBatch(Math.max(1, options.number("batch")))

@@ -66,7 +66,7 @@ final class SourceHeaders {
     @Nullable
     SourcePosition positionOf(StoredMessage message) {
         Found found = indexes.isEmpty() ? null : find(message);
-        long sequence = found == null ? -1 : NatsHeaderCursor.parseNumber(found.header.group(2));
+        long sequence = found == null ? -1 : RequestFields.parseNumber(found.header.group(2));
         return found == null || !LoadLimits.areInRange(sequence)
                 ? null
                 : SourcePosition.newBuilder()

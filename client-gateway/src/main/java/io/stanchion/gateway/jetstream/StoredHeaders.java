@@ -25,7 +25,7 @@ public final class StoredHeaders {
 
     /** A copy of a message of a batch, as it is stored. Its content must be released. */
     static Message withoutRequiredLevel(Message message) {
-        return HeaderBlocks.replace(message, message.headers().without(NatsHeaderCursor.REQUIRED_API_LEVEL + ":"));
+        return HeaderBlocks.replace(message, message.headers().without(RequestFields.REQUIRED_API_LEVEL + ":"));
     }
 
     /**

@@ -193,7 +193,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             AtomicBatches.@Nullable Headers atomic,
             @Nullable ReplyAddress ackTo)
             throws ApiException {
-        long level = NatsHeaderCursor.requiredApiLevel(message);
+        long level = RequestFields.requiredApiLevel(message);
         boolean isCopy = level >= 0 && message.headerBytes() <= HeaderBlock.STORED_BYTES_MAX;
         Message stored = isCopy ? StoredHeaders.withoutRequiredLevel(message) : message;
         try {

@@ -116,7 +116,7 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
         if (sender != null
                 && request.content().readableBytes() <= ChunkedBuffer.SMALL_BYTES_MAX
                 && !isBusy.getAndSet(true)) {
-            byte[] chunk = NatsHeaderCursor.bodyOf(request);
+            byte[] chunk = RequestFields.bodyOf(request);
             execute(() -> read(chunk, sender));
         } else if (!isOverrun.getAndSet(true)) {
             execute(() -> {

@@ -85,7 +85,7 @@ class OriginReaderTest {
                 null,
                 OriginApi.identityHeader(identity).toStringUtf8(),
                 body);
-        return ApiJson.read(NatsHeaderCursor.bodyOf(request), OriginApi.CreateRequest.class)
+        return ApiJson.read(RequestFields.bodyOf(request), OriginApi.CreateRequest.class)
                 .config();
     }
 

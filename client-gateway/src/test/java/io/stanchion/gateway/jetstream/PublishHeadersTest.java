@@ -9,12 +9,11 @@ import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.testkit.SeededTest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-class NatsHeaderCursorTest {
+class PublishHeadersTest {
     private static final List<String> PIECES = List.of(
             "\r\n",
             "\r\n",
@@ -31,7 +30,7 @@ class NatsHeaderCursorTest {
             "\u00ff");
 
     @SeededTest
-    void shouldReadWhatTheHeaderBlockReads(long seed) throws ApiException {
+    void shouldObeyTheFirstMessageIdThatTheHeaderBlockHas(long seed) throws ApiException {
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             HeaderBlock block = new HeaderBlock(
@@ -39,17 +38,8 @@ class NatsHeaderCursorTest {
             byte[] bytes = block.toByteArray();
             Message message = new Message(Subject.of("a"), null, bytes.length, Unpooled.wrappedBuffer(bytes));
 
-            List<String> read = new ArrayList<>();
-            for (NatsHeaderCursor header = new NatsHeaderCursor(message); header.next(); ) {
-                read.add(HeaderBlock.line("Nats-" + header.name(), header.value()));
-            }
             PublishConditions.Builder conditions = PublishHeaders.read(message, StreamConfig.getDefaultInstance());
 
-            assertThat(read)
-                    .isEqualTo(block.lines().stream()
-                            .filter(line -> line.startsWith("Nats-") && line.contains(":"))
-                            .map(line -> line.replaceFirst(": *", ": "))
-                            .toList());
             assertThat(conditions == null ? "" : conditions.getMessageId().toStringUtf8())
                     .as("%s", block)
                     .isEqualTo(block.text("Nats-Msg-Id"));
