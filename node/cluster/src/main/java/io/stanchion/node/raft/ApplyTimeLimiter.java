@@ -3,7 +3,6 @@ package io.stanchion.node.raft;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.PublishConditionsOrBuilder;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
@@ -107,10 +106,8 @@ final class ApplyTimeLimiter {
         return 0;
     }
 
-    /** A rollup is a purge with a message. */
     private static boolean searches(PublishConditionsOrBuilder conditions) {
-        return conditions.getRollup() != Rollup.NONE
-                || !conditions.getExpectedSubject().isEmpty();
+        return !conditions.getExpectedSubject().isEmpty();
     }
 
     private static boolean hasFullOverlapCheck(CommandProto command) {

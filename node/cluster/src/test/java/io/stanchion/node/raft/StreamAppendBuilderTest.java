@@ -15,7 +15,6 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
@@ -213,14 +212,14 @@ class StreamAppendBuilderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldThrottleABurstOfRollupsBeforeTheFirstIsMeasured(boolean isAtomic) {
+    void shouldThrottleABurstOfSearchesBeforeTheFirstIsMeasured(boolean isAtomic) {
         Published message = new Published("S", "a");
-        PublishConditions.Builder rollup = PublishConditions.newBuilder().setRollup(Rollup.SUBJECT);
+        PublishConditions.Builder search = PublishConditions.newBuilder().setExpectedSubject("s.*");
         if (isAtomic) {
             message.atomicBatch =
-                    PublishProto.newBuilder().addConditions(rollup).build();
+                    PublishProto.newBuilder().addConditions(search).build();
         } else {
-            message.conditions = rollup;
+            message.conditions = search;
         }
         ApplyTimeLimiter window = new ApplyTimeLimiter();
         ApplyTimeLimiter.Charges inFlight = new ApplyTimeLimiter.Charges();
