@@ -27,18 +27,6 @@ public record Delivery(
         @Nullable Prefetch prefetch,
         @Nullable AuthorizedRecipient recipient,
         @Nullable LetterReference letter) {
-    /** A delivery without gaps, to a subscriber that did not have to log in. */
-    public Delivery(
-            long subscription,
-            String inbox,
-            long channelId,
-            String channel,
-            long first,
-            long last,
-            int redeliveryCount,
-            @Nullable Prefetch prefetch) {
-        this(subscription, inbox, channelId, channel, first, last, 0, redeliveryCount, prefetch, null, null);
-    }
 
     /**
      * The limits of the subscriber's {@link PrefetchBuffer}.

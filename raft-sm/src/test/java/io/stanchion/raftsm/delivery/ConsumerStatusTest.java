@@ -46,7 +46,7 @@ final class ConsumerStatusTest {
     }
 
     private static MemberState member(String ackInbox) {
-        return new MemberState(1, 1, "inbox", ackInbox, 4, ACK_WAIT, true, false);
+        return new MemberState(1, 1, "inbox", ackInbox, 4, ACK_WAIT, true, false, null);
     }
 
     private static ConsumerState consumer() {
@@ -176,7 +176,7 @@ final class ConsumerStatusTest {
         for (long id = consumers; id > 0; id--) {
             leader.onMember(
                     new ConsumerState(id, 1 + id % 2, "orders", 1, 10, "", "", 0, 100),
-                    new MemberState(id, 1, "inbox", "ack." + id, 4, ACK_WAIT, true, false));
+                    new MemberState(id, 1, "inbox", "ack." + id, 4, ACK_WAIT, true, false, null));
         }
 
         assertThat(leader.count(0)).isEqualTo(consumers);

@@ -50,7 +50,7 @@ final class FailedDeliveryCounterTest {
     private void onMember(long session, String ackInbox) {
         leader.onMember(
                 new ConsumerState(1, 7, "orders", 1, 4, "billing", "", 0, 100),
-                new MemberState(1, session, "inbox." + session, ackInbox, 10, ACK_WAIT, true, false));
+                new MemberState(1, session, "inbox." + session, ackInbox, 10, ACK_WAIT, true, false, null));
     }
 
     @Test

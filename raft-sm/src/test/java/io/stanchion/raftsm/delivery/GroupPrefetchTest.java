@@ -83,7 +83,8 @@ class GroupPrefetchTest {
     }
 
     private static MemberSnapshot member(long id) {
-        return new MemberSnapshot(new MemberState(id, id, "inbox", "ack." + id, 1, ACK_WAIT, true, false), List.of());
+        return new MemberSnapshot(
+                new MemberState(id, id, "inbox", "ack." + id, 1, ACK_WAIT, true, false, null), List.of());
     }
 
     /** Member 1 has 3 pending and 4 to 66 in its buffer. Member 2 has 2 pending. */

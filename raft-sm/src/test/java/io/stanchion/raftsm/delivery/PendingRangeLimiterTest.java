@@ -93,7 +93,8 @@ final class PendingRangeLimiterTest {
                         SequenceRanges.EMPTY,
                         false,
                         LetterReferences.NONE),
-                new MemberState(member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false));
+                new MemberState(
+                        member, member, "inbox", "ack." + member, Integer.MAX_VALUE, ACK_WAIT, true, false, null));
     }
 
     private void joinThree(long stored) {

@@ -59,7 +59,7 @@ class PrefetchedMessagesTest {
     private void onMember(String queueGroup, int window, long session) {
         leader.onMember(
                 new ConsumerState(1, 7, "orders", 1, 100, "billing", queueGroup, 0, 50),
-                new MemberState(1, session, "inbox", "ack." + session, window, 30 * SECOND, true, false));
+                new MemberState(1, session, "inbox", "ack." + session, window, 30 * SECOND, true, false, null));
     }
 
     private List<String> takeOrdered() {

@@ -41,7 +41,7 @@ class AccountTurnsTest {
                 .toArray(Effect[]::new));
         leader.perform(new MemberChanged(
                 new ConsumerState(CROWD + 1, 10, "BILLING/bills", 1, 0, "", "", 0, 100),
-                new MemberState(CROWD + 1, 2, "inbox", "ack." + (CROWD + 1), 1, 30 * SECOND, true, false)));
+                new MemberState(CROWD + 1, 2, "inbox", "ack." + (CROWD + 1), 1, 30 * SECOND, true, false, null)));
     }
 
     @Test
@@ -83,7 +83,7 @@ class AccountTurnsTest {
         ConsumerState group = new ConsumerState(2 * CROWD, 11, "jobs", 1, 0, "", "workers", 0, 4_096);
         leader.perform(IntStream.range(2 * CROWD, 2 * CROWD + 500)
                 .mapToObj(id -> new MemberChanged(
-                        group, new MemberState(id, 1, "inbox", "ack." + id, 100, 30 * SECOND, true, false)))
+                        group, new MemberState(id, 1, "inbox", "ack." + id, 100, 30 * SECOND, true, false, null)))
                 .toArray(Effect[]::new));
         IntStream.rangeClosed(1, 1_000).forEach(sequence -> leader.store(sequence, "", "job"));
         Deliveries deliveries = leader.term.deliveries();
@@ -118,7 +118,7 @@ class AccountTurnsTest {
         leader.perform(IntStream.range(2 * CROWD, 4 * CROWD)
                 .mapToObj(id -> new MemberChanged(
                         new ConsumerState(id, 11, "SHOP/orders", 1, 0, "", "", 0, 4_096),
-                        new MemberState(id, 3, "inbox", "ack." + id, 10_000, 30 * SECOND, true, false)))
+                        new MemberState(id, 3, "inbox", "ack." + id, 10_000, 30 * SECOND, true, false, null)))
                 .toArray(Effect[]::new));
         commitReports(5);
         leader.standStill(DeliveryProgressProposer.INTERVAL_NANOS);

@@ -84,7 +84,7 @@ class BacklogSamplerTest {
         leader.store(3, "", "c");
         leader.store(4, "", "d");
         leader.perform(LeaderFixture.stored(4));
-        leader.deliver(new Delivery(1, "inbox", 9, "orders", 3, 3, 1, null));
+        leader.deliver(new Delivery(1, "inbox", 9, "orders", 3, 3, 0, 1, null, null, null));
         leader.acknowledge(1, 3, 3, 1);
         passSeconds(2);
 

@@ -33,6 +33,6 @@ class DeliveryPageTest {
     }
 
     private static Delivery ofChannel(long channel) {
-        return new Delivery(channel, "_INBOX.a", channel, "channel" + channel, 1, 8, 0, null);
+        return new Delivery(channel, "_INBOX.a", channel, "channel" + channel, 1, 8, 0, 0, null, null, null);
     }
 }

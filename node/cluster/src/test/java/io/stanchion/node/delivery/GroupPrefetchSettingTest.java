@@ -29,7 +29,7 @@ class GroupPrefetchSettingTest {
         leader.perform(new Effect.TermBegun(0, List.of()));
         leader.perform(new Effect.MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, MESSAGES, "", "workers", 0, 4_096),
-                new MemberState(1, 1, "inbox", "ack.1", 1, 30 * SECOND, true, false)));
+                new MemberState(1, 1, "inbox", "ack.1", 1, 30 * SECOND, true, false, null)));
         leader.acknowledge(1, 1, 1, 1);
         leader.acknowledge(1, 2, 2, 2);
 

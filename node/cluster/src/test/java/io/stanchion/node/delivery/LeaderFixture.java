@@ -205,14 +205,14 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     static MemberChanged subscribed(long subscription, String inbox, long last) {
         return new MemberChanged(
                 new ConsumerState(subscription, 9, "orders", 1, last, "", "", 0, 4_096),
-                new MemberState(subscription, 1, inbox, "ack." + subscription, 10_000, 30 * SECOND, true, false));
+                new MemberState(subscription, 1, inbox, "ack." + subscription, 10_000, 30 * SECOND, true, false, null));
     }
 
     /** The same for a durable that continues under another inbox. */
     static MemberChanged resumed(long subscription, String inbox, long last) {
         return new MemberChanged(
                 new ConsumerState(subscription, 9, "orders", 1, last, "", "", 0, 4_096),
-                new MemberState(subscription, 2, inbox, "second.ack", 10_000, 30 * SECOND, true, false));
+                new MemberState(subscription, 2, inbox, "second.ack", 10_000, 30 * SECOND, true, false, null));
     }
 
     /** What the log says when the channel has messages up to this one. */

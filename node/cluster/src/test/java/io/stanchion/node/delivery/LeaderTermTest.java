@@ -188,7 +188,7 @@ class LeaderTermTest {
         List<MsgProto> received = leader.subscribe("inbox");
         leader.perform(new Effect.MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, 3, "", "", 0, 100),
-                new MemberState(1, 1, "inbox", "ack.1", 1, SECOND, true, false)));
+                new MemberState(1, 1, "inbox", "ack.1", 1, SECOND, true, false, null)));
         assertThat(received).hasSize(1);
 
         leader.acknowledge(1, 1, 1, 1);
@@ -272,7 +272,7 @@ class LeaderTermTest {
         List<MsgProto> received = leader.subscribe("inbox");
         leader.perform(new Effect.MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, 3, "", "", 0, 2),
-                new MemberState(1, 1, "inbox", "ack.1", 100, SECOND, true, false)));
+                new MemberState(1, 1, "inbox", "ack.1", 100, SECOND, true, false, null)));
         assertThat(received).hasSize(2);
         assertThat(leader.proposed)
                 .as("at once")

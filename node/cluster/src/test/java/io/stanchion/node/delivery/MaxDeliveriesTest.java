@@ -47,7 +47,7 @@ class MaxDeliveriesTest {
     private static MemberChanged durable(long session, String inbox) {
         return new MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, MESSAGES, "billing", "", 0, 4_096),
-                new MemberState(1, session, inbox, "ack." + inbox, 10_000, 30 * SECOND, true, false));
+                new MemberState(1, session, inbox, "ack." + inbox, 10_000, 30 * SECOND, true, false, null));
     }
 
     /** The log applies the oldest proposal, after some time. Returns what it was. */
@@ -119,7 +119,7 @@ class MaxDeliveriesTest {
         List<MsgProto> received = leader.subscribe("inbox");
         leader.perform(new MemberChanged(
                 new ConsumerState(1, 9, "orders", 3, 4, "billing", "", 3, 4_096),
-                new MemberState(1, 1, "inbox", "ack", 4, 30 * SECOND, true, false)));
+                new MemberState(1, 1, "inbox", "ack", 4, 30 * SECOND, true, false, null)));
         leader.pass(SECOND);
         LetterReference.Builder letter =
                 LetterReference.newBuilder().setLettersId(9).setTimeNanos(7);

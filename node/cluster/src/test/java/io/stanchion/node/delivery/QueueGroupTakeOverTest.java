@@ -44,7 +44,8 @@ class QueueGroupTakeOverTest {
         long first = 1;
         for (int id = 1; id <= unsent.length; id++) {
             inboxes.add(leader.subscribe("inbox." + id));
-            MemberState member = new MemberState(id, id, "inbox." + id, "ack." + id, WINDOW, ACK_WAIT, true, false);
+            MemberState member =
+                    new MemberState(id, id, "inbox." + id, "ack." + id, WINDOW, ACK_WAIT, true, false, null);
             Range pending = new Range(first, first + unsent[id - 1] - 1, leader.now() + ACK_WAIT, 0, 1);
             members.add(new MemberSnapshot(member, List.of(pending.unsent())));
             first = pending.last() + 1;

@@ -88,7 +88,7 @@ class StanDeliveriesTest {
                 SubscriptionScope.CLUSTER,
                 message -> billing.add(LeaderFixture.parsed(message)));
         leader.store(1, "", "a");
-        leader.deliver(new Delivery(1, "inbox", 9, "BILLING/orders", 1, 1, 0, null));
+        leader.deliver(new Delivery(1, "inbox", 9, "BILLING/orders", 1, 1, 0, 0, null, null, null));
 
         assertThat(home).isEmpty();
         assertThat(billing).extracting(MsgProto::getSubject).containsExactly("orders");
@@ -307,7 +307,8 @@ class StanDeliveriesTest {
         List<MsgProto> received = leader.subscribe("inbox");
         leader.store(1, "", "a");
         leader.deliver(
-                new Delivery(1, "inbox", 1, "one", 1, 1, 0, null), new Delivery(2, "inbox", 2, "two", 1, 1, 0, null));
+                new Delivery(1, "inbox", 1, "one", 1, 1, 0, 0, null, null, null),
+                new Delivery(2, "inbox", 2, "two", 1, 1, 0, 0, null, null, null));
 
         assertThat(received).extracting(MsgProto::getSubject).containsExactly("one", "two");
     }
@@ -370,7 +371,7 @@ class StanDeliveriesTest {
     }
 
     private static Delivery deliver(long subscription, String inbox, long first, long last, int count) {
-        return new Delivery(subscription, inbox, 9, "größe", first, last, count, null);
+        return new Delivery(subscription, inbox, 9, "größe", first, last, 0, count, null, null, null);
     }
 
     private static List<Long> sequences(List<MsgProto> messages) {

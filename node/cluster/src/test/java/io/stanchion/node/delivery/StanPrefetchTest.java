@@ -42,7 +42,7 @@ class StanPrefetchTest {
     private static MemberChanged subscribed(long last, String ackInbox) {
         return new MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, last, "d", "", 0, 4_096),
-                new MemberState(1, 1, "inbox", ackInbox, 1, 30 * LeaderFixture.SECOND, true, false));
+                new MemberState(1, 1, "inbox", ackInbox, 1, 30 * LeaderFixture.SECOND, true, false, null));
     }
 
     @Test
@@ -171,7 +171,8 @@ class StanPrefetchTest {
         long number = lastFrame().getNumber();
 
         leader.pass(StanPrefetch.TTL_NANOS + 1);
-        leader.deliver(new Delivery(1, "inbox", 9, "orders", 2, 2, 0, new Delivery.Prefetch("ack", 1, 6)));
+        leader.deliver(
+                new Delivery(1, "inbox", 9, "orders", 2, 2, 0, 0, new Delivery.Prefetch("ack", 1, 6), null, null));
 
         assertThat(lastFrame().getNumber())
                 .as("only this buffer knows what it has given")
@@ -184,7 +185,7 @@ class StanPrefetchTest {
         store(6, 10);
         leader.perform(subscribed(6, "ack"));
 
-        leader.deliver(new Delivery(1, "inbox", 9, "orders", 2, 2, 1, null));
+        leader.deliver(new Delivery(1, "inbox", 9, "orders", 2, 2, 0, 1, null, null, null));
 
         assertThat(lastFrame().getFirst()).isEqualTo(3);
         assertThat(lastFrame().getDeliverUntil()).isZero();
@@ -227,7 +228,7 @@ class StanPrefetchTest {
                 leader.router.subscribe(Subject.of("second"), null, SubscriptionScope.CLUSTER, message -> true);
         leader.perform(new MemberChanged(
                 new ConsumerState(1, 9, "orders", 1, 6, "d", "", 0, 4_096),
-                new MemberState(1, 1, "second", "ack", 1, 30 * LeaderFixture.SECOND, true, false)));
+                new MemberState(1, 1, "second", "ack", 1, 30 * LeaderFixture.SECOND, true, false, null)));
         long number = lastFrame().getNumber();
         second.close();
         leader.pass(LeaderFixture.SECOND);

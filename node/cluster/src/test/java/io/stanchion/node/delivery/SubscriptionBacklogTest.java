@@ -9,7 +9,7 @@ final class SubscriptionBacklogTest {
     private final SubscriptionBacklog backlog = new SubscriptionBacklog("inbox");
 
     private void add(long first, long last, int redeliveryCount) {
-        backlog.add(new Delivery(1, "inbox", 9, "orders", first, last, redeliveryCount, null));
+        backlog.add(new Delivery(1, "inbox", 9, "orders", first, last, 0, redeliveryCount, null, null, null));
     }
 
     @Test

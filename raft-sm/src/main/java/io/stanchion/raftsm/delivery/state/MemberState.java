@@ -23,18 +23,6 @@ public record MemberState(
         boolean isStarted,
         boolean hasFailedHeartbeat,
         @Nullable AuthorizedRecipient recipient) {
-    /** A member whose client did not have to log in. */
-    public MemberState(
-            long id,
-            long session,
-            String inbox,
-            String ackInbox,
-            int maxInFlight,
-            long ackWaitNanos,
-            boolean isStarted,
-            boolean hasFailedHeartbeat) {
-        this(id, session, inbox, ackInbox, maxInFlight, ackWaitNanos, isStarted, hasFailedHeartbeat, null);
-    }
 
     public boolean isOnline() {
         return session != 0;
