@@ -80,6 +80,8 @@ public enum Limit {
     LEADER_REPLIES(Action.DROPS),
     REPUBLISH_MEMORY(Action.DROPS),
     REMOTE_ORIGIN_MEMORY(Action.DROPS),
+    TERMINATED_ADVISORIES(Action.DROPS),
+    DELETED_DETAILS(Action.DROPS),
 
     // Monitoring
     HTTP_CONNECTIONS(Action.CLOSES),

@@ -3,6 +3,7 @@ package io.stanchion.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
@@ -472,5 +473,23 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
 
         assertThat(after(0)).hasSize(13_800).endsWith("i 13999 x1 #13800 +0");
         assertThat(leader.scans).isGreaterThan(scans);
+    }
+
+    @Test
+    void shouldCountTheDeletedMessagesThatGetNoAdvisory() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish(Collections.nCopies(301, "s.a").toArray(String[]::new));
+        put(explicit().setMaxAckPending(-1));
+        pull("i", batch(300));
+        after(0);
+
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setUpdate(StreamLog.streamConfig().setMaxMsgs(1))));
+        after(0);
+
+        assertThat(leader.advisories)
+                .filteredOn(each -> each.getKind() == Advisory.Kind.MESSAGE_TERMINATED)
+                .hasSize(256);
+        assertThat(leader.limitCounters.count(Limit.TERMINATED_ADVISORIES)).isEqualTo(44);
     }
 }

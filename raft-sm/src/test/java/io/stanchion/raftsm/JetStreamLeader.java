@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.BeginTermProto;
 import io.stanchion.proto.command.CommandProto;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The JetStream part of a leader, for one term. Its caller decides when effects, scans, turns, timers and reports happen. */
 public final class JetStreamLeader implements JetStreamSink {
+    public final LimitCounters limitCounters = new LimitCounters();
     public final List<Advisory> advisories = new ArrayList<>();
     public final Set<String> absent = new HashSet<>();
 
@@ -579,5 +581,10 @@ public final class JetStreamLeader implements JetStreamSink {
         public void start(long subscription) {
             throw new AssertionError("a start of " + subscription);
         }
+    }
+
+    @Override
+    public LimitCounters limitCounters(String account) {
+        return limitCounters;
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.Advisory;
@@ -10,6 +11,7 @@ import io.stanchion.proto.jetstream.SourceInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamQuery;
+import io.stanchion.proto.jetstream.StreamState;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.proto.stream.StreamReply;
@@ -142,12 +144,16 @@ final class StreamApi {
         }
         call.query(Query.newBuilder().setStreamInfo(query), reply -> {
             StreamInfo info = reply.getStreams(0);
+            StreamState state = info.getState();
+            if (query.getDeletedDetails() && state.getDeletedCount() < state.getNumDeleted()) {
+                JetStreamContext service = call.context().service();
+                String format = "listed only the first deleted sequences of stream {} account={}";
+                service.router()
+                        .limitCounters()
+                        .record(Limit.DELETED_DETAILS, format, call.stream(), service.account());
+            }
             call.respond(
-                    Paging.of(
-                            reply.getTotal(),
-                            query.getOffset(),
-                            query.getLimit(),
-                            info.getState().getSubjectsCount()),
+                    Paging.of(reply.getTotal(), query.getOffset(), query.getLimit(), state.getSubjectsCount()),
                     StreamInfoJson.of(info, reply.getCluster(), call.context().domain()));
         });
     }

@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.ReplyProto;
@@ -426,5 +427,17 @@ class ApiRequestsTest {
 
         assertThat(js.answer()).contains("404 Message Not Found");
         assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 1"})
+    void shouldCountAListOfDeletedSequencesThatIsCutOff(int deleted, int counted) {
+        js.ask("$JS.API.STREAM.INFO.S", "{'deleted_details':true}");
+        QueryReply.Builder reply = QueryReply.newBuilder();
+        reply.addStreamsBuilder().getStateBuilder().setNumDeleted(deleted).addDeleted(7);
+        js.replied(reply);
+
+        assertThat(js.answer()).contains("'deleted':[7]");
+        assertThat(js.router.limitCounters().count(Limit.DELETED_DETAILS)).isEqualTo(counted);
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.RunRecordCursor;
@@ -425,4 +426,9 @@ final class JetStreamScript implements JetStreamSink {
 
     @Override
     public void publish(String account, Advisory advisory) {}
+
+    @Override
+    public LimitCounters limitCounters(String account) {
+        return new LimitCounters();
+    }
 }

@@ -3,6 +3,7 @@ package io.stanchion.node.delivery;
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
@@ -241,6 +242,11 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     @Override
     public void afterScans(BudgetOwner user, Runnable task) {
         scans.afterScans(user, task);
+    }
+
+    @Override
+    public LimitCounters limitCounters(String account) {
+        return context.routers().apply(account).limitCounters();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -68,6 +69,12 @@ final class ConsumerAdvisories {
 
     /** Pending messages were deleted. */
     void onDeleted(List<Range> ranges, String reason, FirstDeliverySequences firstDeliveries) {
+        long dropped = ranges.stream().mapToLong(Range::size).sum() - DELETED_MESSAGES_MAX;
+        if (dropped > 0) {
+            String format = "sent no advisories for deleted messages of stream {} account={}";
+            sink.limitCounters(account)
+                    .record(Limit.TERMINATED_ADVISORIES, dropped, format, common.getStream(), account);
+        }
         int left = DELETED_MESSAGES_MAX;
         for (Range range : ranges) {
             for (long sequence = range.first();

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
@@ -35,6 +36,8 @@ public interface JetStreamSink {
 
     /** Asks for a call of {@link JetStreamConsumers#onTimer} at a time of the log's clock. An earlier time that is set stays in force. */
     void armTimer(long member, long nanos);
+
+    LimitCounters limitCounters(String account);
 
     /** Drops the timer, the watch, the turn and the scans of a member that is gone. */
     void cancel(long member);
