@@ -135,12 +135,6 @@ public final class RunStore implements RunIndex, MessageReader {
         return channel == null ? 1 : channel.first();
     }
 
-    /** The last sequence of a channel; 0 if the channel is unknown. May be called from any thread. */
-    public long last(long channelId) {
-        StoredChannel channel = channels.get(channelId);
-        return channel == null ? 0 : channel.last();
-    }
-
     // Queries of apply
 
     @Override

@@ -76,14 +76,9 @@ final class NodeLinks implements AutoCloseable {
         }
     }
 
-    /** Why the links must not open yet; empty if they may, or if there are none. */
+    /** Why the links must not open yet; empty if they may, or if there are none. They need the identity of the cluster. */
     String unreadyReason() {
-        return config.isOn() ? missingPrecondition() : "";
-    }
-
-    /** A link needs the identity of the cluster, which comes from the first log entry. */
-    private String missingPrecondition() {
-        return identity.tryLoad() ? "" : "the log has no entry yet";
+        return config.isOn() && !identity.tryLoad() ? "the log has no entry yet" : "";
     }
 
     /** Starts accepting and dialling, unless the node is stopping. Clients are served even if another process has taken a port. */
@@ -114,9 +109,8 @@ final class NodeLinks implements AutoCloseable {
     }
 
     private void checkPrecondition(LinksConfig changed) throws IOException {
-        String missing = changed.isOn() && !config.isOn() ? missingPrecondition() : "";
-        if (!missing.isEmpty()) {
-            throw new IOException("links cannot be added yet: " + missing);
+        if (changed.isOn() && !config.isOn() && !identity.tryLoad()) {
+            throw new IOException("links cannot be added yet: the log has no entry yet");
         }
     }
 
