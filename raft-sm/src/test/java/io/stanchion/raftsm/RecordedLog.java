@@ -34,7 +34,7 @@ public final class RecordedLog {
     /** Reads any bytes, up to the first malformed entry. As in Raft, terms never decrease. */
     public static List<Entry> read(byte[] bytes) {
         List<Entry> read = new ArrayList<>();
-        long term = 1;
+        int term = 1;
         for (Batch entry : batchesIn(bytes)) {
             term = Math.max(term, (int) entry.getNumber());
             read.add(new Entry(term, Math.min(entry.getTimeNanos(), TIME_NANOS_MAX), entry.getCommandsList()));

@@ -1,7 +1,7 @@
 package io.stanchion.node.peer;
 
-import io.stanchion.raftsm.model.version.DataFormat;
 import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.raftsm.model.version.DataFormat;
 import org.slf4j.LoggerFactory;
 
 /**
