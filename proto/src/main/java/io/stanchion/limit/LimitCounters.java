@@ -2,7 +2,7 @@ package io.stanchion.limit;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * again: the node that proposed a command counts its refusal. Thread-safe.
  */
 public final class LimitCounters {
-    private final AtomicLongArray counts = new AtomicLongArray(Limit.values().length);
+    private final Map<Limit, AtomicLong> counts = new ConcurrentHashMap<>();
     private final Map<Limit, RateLimitedLogger> loggers = new ConcurrentHashMap<>();
 
     /**
@@ -28,12 +28,16 @@ public final class LimitCounters {
 
     /** For an action that hits several messages at once. */
     public void record(Limit limit, long count, String format, Object... arguments) {
-        counts.addAndGet(limit.ordinal(), count);
+        counter(limit).addAndGet(count);
         loggers.computeIfAbsent(limit, LimitCounters::newLogger).write(format, arguments);
     }
 
     public long count(Limit limit) {
-        return counts.get(limit.ordinal());
+        return counter(limit).get();
+    }
+
+    private AtomicLong counter(Limit limit) {
+        return counts.computeIfAbsent(limit, unused -> new AtomicLong());
     }
 
     /** The limits that have acted, with their counts. */
