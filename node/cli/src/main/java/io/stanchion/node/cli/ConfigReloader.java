@@ -113,8 +113,8 @@ final class ConfigReloader {
     private void refuseLoginsBesideOpenPeerPort(NodeConfig next) throws IOException {
         ClusterConfig running = started.cluster();
         // The file of a JetStream cluster may stay without a secret, and has a warning then.
-        boolean staysOpen =
-                running.discovery().isUnanimous() && !next.cluster().security().isOn();
+        boolean staysOpen = running.discovery().isJetStreamCluster()
+                && !next.cluster().security().isOn();
         if (next.admin().needsLogin()
                 && !staysOpen
                 && !running.isStandalone()

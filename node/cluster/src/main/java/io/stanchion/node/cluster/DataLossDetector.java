@@ -11,6 +11,7 @@ import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * node must be asked before the first report to it, because a report overwrites what that node remembers.
  *
  * <p>The nodes that answer may remember too little. So a node that cannot prove its log complete also waits for a {@link VoteFloor}.
+ * It waits for absent voters without a limit only if there is evidence of damage.
  *
  * <p>Owned by the thread that starts the node, later by the thread {@code membership}.
  */
@@ -53,6 +55,7 @@ final class DataLossDetector {
     private final PeerAddresses others;
     private final VoterAdmission.Peers peers;
     private final BooleanSupplier stopped;
+    private final Duration timeout;
     private final Set<String> asked = new TreeSet<>();
 
     /** The answers of the last round, by node ID. */
@@ -60,6 +63,9 @@ final class DataLossDetector {
 
     /** Whether an operator has accepted the log as it is. */
     private boolean isForced;
+
+    /** When a majority first answered; null before. */
+    private @Nullable Long majorityNanos;
 
     /** Members with a vote. A majority of them has to answer; this node counts as having answered. */
     private Set<String> voters = Set.of();
@@ -73,12 +79,21 @@ final class DataLossDetector {
     /** What the log of this node held at its start; null if there was no log to compare. */
     private RaftLogStartupCheck.@Nullable LogRange atStart;
 
-    /** @param stopped whether to give up waiting */
-    DataLossDetector(DataDirectory data, PeerAddresses others, VoterAdmission.Peers peers, BooleanSupplier stopped) {
+    /**
+     * @param stopped whether to give up waiting
+     * @param timeout how long a log in doubt waits for the other voters, once a majority has answered
+     */
+    DataLossDetector(
+            DataDirectory data,
+            PeerAddresses others,
+            VoterAdmission.Peers peers,
+            BooleanSupplier stopped,
+            Duration timeout) {
         this.data = data;
         this.others = others;
         this.peers = peers;
         this.stopped = stopped;
+        this.timeout = timeout;
     }
 
     /**
@@ -115,7 +130,7 @@ final class DataLossDetector {
     /**
      * Asks the other nodes how far this node's log was when they last heard of it, and compares. Blocks until a majority of the voters has
      * answered, and up to {@value #ANSWER_MILLIS} ms longer for the rest. The voters are those in the log, or those that the leader names
-     * if it answers. If the log is in doubt, it blocks until a leader or all voters have answered.
+     * if it answers. If the log is in doubt, it blocks until a leader or all voters have answered, or until the timeout.
      *
      * @param members node IDs of the members according to the log; if it lists none, those in the configuration file count
      * @param waitFor receives which answers are missing
@@ -187,10 +202,12 @@ final class DataLossDetector {
         return logRange.end().max(data.marks().committed());
     }
 
-    /** Returns false if the node has to wait. */
+    /** Called when a majority has answered. Returns false if the node has to wait. */
     private boolean trySetVoteFloor(RaftLogStartupCheck.LogRange logRange) throws IOException {
         if (!isInDoubt()) {
             return true;
+        } else if (majorityNanos == null) {
+            majorityNanos = System.nanoTime();
         }
         VoteFloor floor = voteFloor(logRange);
         if (floor.obstacle().isEmpty()) {
@@ -199,6 +216,12 @@ final class DataLossDetector {
             log.warn(
                     "an operator lets this node vote without waiting for {}; acknowledged messages may be lost",
                     floor.obstacle());
+            data.log().skipToTerm(VoteFloor.unusedTerm(floor.term()));
+        } else if (!hasEvidenceOfDamage(floor) && System.nanoTime() - majorityNanos >= timeout.toNanos()) {
+            log.warn(
+                    "continuing without {}: the log of this node shows no damage, although {}",
+                    String.join(", ", floor.absent()),
+                    data.marks().doubt().reason());
             data.log().skipToTerm(VoteFloor.unusedTerm(floor.term()));
         } else {
             return false;
@@ -210,17 +233,24 @@ final class DataLossDetector {
         return true;
     }
 
+    private boolean hasEvidenceOfDamage(VoteFloor floor) {
+        return data.marks().doubt().isDamage() || floor.lacksCommitted();
+    }
+
     private String obstacle(RaftLogStartupCheck.LogRange logRange) {
         if (!leaderWithoutThisNode.isEmpty()) {
             return "node " + leaderWithoutThisNode + " leads a cluster without this node";
         }
-        if (isInDoubt() && !isForced) {
-            return "waiting for " + voteFloor(logRange).obstacle()
-                    + ": this node cannot prove that its log is complete, because "
-                    + data.marks().doubt() + "; if the missing data is gone for good, see \"stanchion help recover\"";
+        VoteFloor floor = voteFloor(logRange);
+        String unproven = floor.obstacle() + ": this node cannot prove that its log is complete, because "
+                + data.marks().doubt().reason();
+        if (isInDoubt() && !isForced && hasEvidenceOfDamage(floor)) {
+            return "waiting for " + unproven + "; if the missing data is gone for good, see \"stanchion help recover\"";
+        } else if (missing() <= 0) {
+            return "waiting up to " + timeout.toSeconds() + " s for " + unproven;
         }
         Set<String> absent = new TreeSet<>(voters);
-        absent.removeAll(asked);
+        absent.removeAll(answered());
         absent.remove(data.nodeId());
         return "waiting for " + missing() + " of the nodes " + String.join(", ", absent)
                 + " to report what they have recorded about this node";
@@ -239,14 +269,19 @@ final class DataLossDetector {
         return areRemembered;
     }
 
+    /** A log in doubt needs present answers. */
+    private Set<String> answered() {
+        return isInDoubt() ? lastAnswers.keySet() : asked;
+    }
+
     private int missing() {
         long present = voters.stream()
-                .filter(voter -> voter.equals(data.nodeId()) || asked.contains(voter))
+                .filter(voter -> voter.equals(data.nodeId()) || answered().contains(voter))
                 .count();
         return voters.size() / 2 + 1 - (int) present;
     }
 
-    /** Asks all nodes that have not answered yet, in parallel. A log in doubt needs the present answers of all. */
+    /** Asks all nodes that have not answered yet, in parallel. */
     private void askAll(RaftLogStartupCheck.LogRange logRange)
             throws DataDirectoryException, CorruptDataException, InterruptedException {
         leaderWithoutThisNode = "";
@@ -254,7 +289,7 @@ final class DataLossDetector {
         isForced = isInDoubt() && data.log().isVoteForced();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS);
         List<String> absent = others.all().stream()
-                .filter(other -> isInDoubt() || !asked.contains(other))
+                .filter(other -> !answered().contains(other))
                 .toList();
         List<CompletableFuture<Optional<PeerStateReply>>> answers =
                 absent.stream().map(this::ask).toList();

@@ -42,10 +42,6 @@ final class EncryptionKeyCheck {
         return false;
     }
 
-    boolean differs(String other) {
-        return disagreeing.contains(other);
-    }
-
     /**
      * If most nodes have another key, the key of this node is wrong.
      *

@@ -13,6 +13,7 @@ public final class HealthCheck {
     private final RaftNode raft;
     private final VoterAdmission membership;
     private final Quarantine quarantine;
+    private final ClusterRebuilder rebuilder;
     private final Supplier<String> clientsReason;
     private final Supplier<String> publishRefusal;
     private final BooleanSupplier isInstallOverdue;
@@ -31,6 +32,7 @@ public final class HealthCheck {
             RaftNode raft,
             VoterAdmission membership,
             Quarantine quarantine,
+            ClusterRebuilder rebuilder,
             Supplier<String> clientsReason,
             Supplier<String> publishRefusal,
             BooleanSupplier isInstallOverdue,
@@ -39,6 +41,7 @@ public final class HealthCheck {
         this.raft = raft;
         this.membership = membership;
         this.quarantine = quarantine;
+        this.rebuilder = rebuilder;
         this.clientsReason = clientsReason;
         this.publishRefusal = publishRefusal;
         this.isInstallOverdue = isInstallOverdue;
@@ -79,7 +82,8 @@ public final class HealthCheck {
         if (retiring) {
             return "stopping";
         }
-        String waiting = membership.waitingFor();
+        String advice = rebuilder.advice();
+        String waiting = advice.isEmpty() ? membership.waitingFor() : advice;
         return waiting.isEmpty() ? raft.notReadyReason() : waiting;
     }
 

@@ -25,7 +25,9 @@ final class MembershipMonitor {
     private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
     private static final long ROUND_MILLIS = 1_000;
     private static final int LEADERLESS_ROUNDS = 3;
-    private static final int LEADERLESS_ROUNDS_IN_DOUBT = 30;
+
+    /** The only node that reaches the vote floor may have died. The next start takes the floor from the remaining nodes. */
+    private static final long LEADERLESS_NANOS_IN_DOUBT = TimeUnit.SECONDS.toNanos(8);
 
     private final DataDirectory data;
     private final GroupMember self;
@@ -81,6 +83,7 @@ final class MembershipMonitor {
 
     private void attendUntilStopped(GroupRole role, Events events) throws IOException, InterruptedException {
         int leaderless = 0;
+        long leaderNanos = System.nanoTime();
         long term = 0; // reported one round later: by then it is on disk
         long committed = -1;
         while (!stopped.getAsBoolean()) {
@@ -96,11 +99,12 @@ final class MembershipMonitor {
             committed = role.committed();
             if (role.hasLeader()) {
                 leaderless = 0;
+                leaderNanos = System.nanoTime();
                 progress.accept("");
                 role.stepDownIfMoved();
             } else if (++leaderless >= LEADERLESS_ROUNDS && wasRemovedOrMoved(peerProbe.askLeader(), events)) {
                 return;
-            } else if (leaderless >= LEADERLESS_ROUNDS_IN_DOUBT
+            } else if (System.nanoTime() - leaderNanos >= LEADERLESS_NANOS_IN_DOUBT
                     && !data.marks().doubt().isEmpty()) {
                 events.onRestartRequired("no node with the entries that this node may have lost was elected");
                 return;

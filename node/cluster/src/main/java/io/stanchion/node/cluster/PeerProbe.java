@@ -28,9 +28,6 @@ final class PeerProbe {
     private final BooleanSupplier stopped;
     private final EncryptionKeyCheck keys;
 
-    /** Whether a node that was asked has had a leader. */
-    private boolean hasMetCluster;
-
     /** @param stopped whether to give up waiting */
     PeerProbe(DataDirectory data, PeerAddresses others, Peers peers, BooleanSupplier stopped, EncryptionKeyCheck keys) {
         this.data = data;
@@ -56,12 +53,7 @@ final class PeerProbe {
         data.remember(
                 other, reply.getDirectoryId()); // if that node loses its log, it has to find a node that remembers it
         others.learn(reply);
-        hasMetCluster |= reply.getMembersCount() > 0;
         return reply;
-    }
-
-    boolean hasMetCluster() {
-        return hasMetCluster;
     }
 
     /**
@@ -138,15 +130,18 @@ final class PeerProbe {
     }
 
     /**
-     * Makes one attempt. Returns null if a leader has fulfilled the request, the reason if it refused, and an empty text without a leader.
+     * Makes one attempt. Returns null if a leader has fulfilled the request, and the reason if it refused. Without a leader, it returns
+     * the {@link ClusterRebuilder#advice} of another node, which is normally empty.
      */
     @Nullable
     String refusalOf(LeaderRequest request) {
         String refusal = "";
+        String advice = "";
         for (String other : others.all()) {
             try {
                 PeerStateReply reply = peers.peerState(other, data.directoryId());
                 others.learn(reply); // the leader may not be in the configuration file
+                advice = advice.isEmpty() ? reply.getRebuildAdvice() : advice;
                 String leader = reply.getLeader();
                 if (!leader.isEmpty() && !leader.equals(data.nodeId())) {
                     refusal = "node " + leader + " did not answer";
@@ -158,6 +153,6 @@ final class PeerProbe {
                 refusal = refusal.isEmpty() ? "" : String.valueOf(e.getMessage());
             }
         }
-        return refusal;
+        return refusal.isEmpty() ? advice : refusal;
     }
 }

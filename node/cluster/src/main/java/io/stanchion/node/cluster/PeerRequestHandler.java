@@ -36,6 +36,7 @@ public final class PeerRequestHandler implements PeerService {
     private final StanchionStateMachine machine;
     private final VoterAdmission membership;
     private final Discovery discovery;
+    private final ClusterRebuilder rebuilder;
     private final JoinValidator joinValidator;
     private final Supplier<String> notReadyReason;
     private final BooleanSupplier isDiskShort;
@@ -53,6 +54,7 @@ public final class PeerRequestHandler implements PeerService {
             RaftAdmin group,
             VoterAdmission membership,
             Discovery discovery,
+            ClusterRebuilder rebuilder,
             JoinValidator joinValidator,
             PeerWatermarks watermarks,
             Supplier<String> notReadyReason,
@@ -68,6 +70,7 @@ public final class PeerRequestHandler implements PeerService {
         this.machine = machine;
         this.membership = membership;
         this.discovery = discovery;
+        this.rebuilder = rebuilder;
         this.joinValidator = joinValidator;
         this.notReadyReason = notReadyReason;
         this.isDiskShort = isDiskShort;
@@ -107,6 +110,7 @@ public final class PeerRequestHandler implements PeerService {
                 .addAllMembers(members())
                 .setCommitted(raft.isGroupCommitted())
                 .setLog(raft.logReport())
+                .setRebuildAdvice(rebuilder.advice())
                 .setQuarantineReason(data.quarantineReason())
                 .setWaitsForImport(waitsForImport.getAsBoolean())
                 .build();
@@ -146,7 +150,9 @@ public final class PeerRequestHandler implements PeerService {
     @Override
     public ChangeReply change(ChangeRequest request) {
         ChangeReply.Builder reply = ChangeReply.newBuilder();
-        if (!raft.isStarted()) {
+        if (request.hasRebuild()) {
+            return rebuildFrom(request.getRebuild());
+        } else if (!raft.isStarted()) {
             return reply.setNotLeader(true).setError("starting").build();
         }
         try {
@@ -159,6 +165,25 @@ public final class PeerRequestHandler implements PeerService {
         } catch (JoinValidator.NotStartedException e) {
             reply.setNodeNotStarted(true).setError(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
+            reply.setError(String.valueOf(e.getMessage()));
+        }
+        return reply.build();
+    }
+
+    private ChangeReply rebuildFrom(String nodeId) {
+        ChangeReply.Builder reply = ChangeReply.newBuilder();
+        if (!nodeId.equals(data.nodeId())) {
+            membership
+                    .addressOf(nodeId)
+                    .ifPresent(node -> reply.setNotLeader(true).setLeader(node.toProto()));
+            return reply.setError(
+                            "this is node " + data.nodeId() + "; name the address of node " + nodeId + " with --peer")
+                    .build();
+        }
+        try {
+            rebuilder.rebuild();
+            reply.setDone("node " + nodeId + " restarts as the only member; the empty nodes join it by themselves");
+        } catch (IOException e) {
             reply.setError(String.valueOf(e.getMessage()));
         }
         return reply.build();

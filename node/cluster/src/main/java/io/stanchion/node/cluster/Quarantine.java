@@ -39,6 +39,9 @@ public final class Quarantine {
     private final BooleanSupplier stopped;
     private final AtomicReference<@Nullable String> begun = new AtomicReference<>();
 
+    /** Whether {@link #quarantineNow} was called, whose mark must stay. */
+    private volatile boolean isReplicaStopped;
+
     /** The other members of the group. */
     public interface Others {
         /** IDs of the members of the group besides this node; empty if this node is standalone. */
@@ -102,8 +105,8 @@ public final class Quarantine {
             }
             return;
         }
-        begun.compareAndSet(
-                null, reason); // a pending attempt to leave has no effect any more, because the node restarts first
+        isReplicaStopped = true;
+        begun.compareAndSet(null, reason);
         log.error("this node's data can't be trusted: {}", reason, cause);
         start(() -> {
             boolean isRecorded = !(cause instanceof LostCommitsException loss) || raiseAlarm(loss);
@@ -183,15 +186,16 @@ public final class Quarantine {
     private boolean tryToLeave(String reason) {
         try {
             node.transferLeadership();
-            if (canDoWithout() && note(reason)) {
-                if (canDoWithout()) { // asked again: another member may have written a mark at the same time
-                    node.restart(reason);
-                    return true;
-                }
-                withdraw();
+            // Asked again, because another member may have written a mark at the same time.
+            if (canDoWithout() && note(reason) && canDoWithout()) {
+                node.restart(reason);
+                return true;
             }
         } catch (RuntimeException e) {
             log.error("could not quarantine this node's data, retrying", e);
+        }
+        if (!isReplicaStopped && !data.quarantineReason().isEmpty()) {
+            withdraw(); // also after a failed write, which may have left the mark
         }
         return false;
     }

@@ -10,15 +10,15 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a node whose log is in doubt concludes from the answers of the other voters. An entry that it has lost may be on only one of them,
- * so a majority of answers is not enough. Even all answers are not: the node could still elect a candidate that lacks the entry. So it
- * votes only for a log that reaches as far as the best one.
+ * What a node whose log is in doubt concludes from the answers of the other voters. It could elect a candidate that lacks an entry
+ * which the node has lost. So it votes only for a log that reaches as far as the best one.
  *
  * @param position the node votes only for candidates whose log ends here or later
- * @param term the highest term in which the node may have voted
- * @param obstacle what the node has to wait for; empty if it may start
+ * @param term the highest term in the answers
+ * @param absent the voters that have not answered, and may have the only copy of an entry; empty if a leader has answered
+ * @param committed the last entry that a voter without a usable log knows to be committed
  */
-record VoteFloor(LogPosition position, long term, String obstacle) {
+record VoteFloor(LogPosition position, long term, Set<String> absent, LogPosition committed) {
     private static final long TERM_GAP = 1_000;
 
     /**
@@ -28,6 +28,7 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
      */
     static VoteFloor of(LogPosition ownEnd, long ownTerm, Set<String> voters, Map<String, PeerStateReply> answers) {
         LogPosition best = ownEnd;
+        LogPosition bestDamaged = LogPosition.NONE;
         LogPosition committed = LogPosition.NONE;
         long term = ownTerm;
         Set<String> absent = new TreeSet<>();
@@ -36,20 +37,31 @@ record VoteFloor(LogPosition position, long term, String obstacle) {
                     .getLog();
             LogPosition end = report.hasEnd() ? LogReports.positionOf(report.getEnd()) : LogPosition.NONE;
             if (report.getState() == LogReport.State.LEADING && report.getTerm() >= ownTerm) {
-                return new VoteFloor(end, report.getTerm(), "");
+                return new VoteFloor(end, report.getTerm(), Set.of(), LogPosition.NONE);
             }
             term = Math.max(term, report.getTerm());
             switch (report.getState()) {
                 case LEADING, USABLE -> best = best.max(end);
+                case DAMAGED -> bestDamaged = bestDamaged.max(end);
                 case UNUSABLE -> committed = committed.max(end);
                 default -> absent.add(voter);
             }
         }
+        // A damaged node is no candidate while a voter is absent, so nobody could reach its position.
+        return new VoteFloor(absent.isEmpty() ? best.max(bestDamaged) : best, term, absent, committed);
+    }
+
+    /** Whether a committed entry is known to be missing from all logs that could be elected. */
+    boolean lacksCommitted() {
+        return position.isBefore(committed);
+    }
+
+    /** What would prove that the floor covers all committed entries; empty if that is proven. Completes "waiting for". */
+    String obstacle() {
         if (!absent.isEmpty()) {
-            return new VoteFloor(best, term, "a leader, or for the answer of " + String.join(", ", absent));
+            return "a leader, or for the answer of " + String.join(", ", absent);
         }
-        return new VoteFloor(
-                best, term, best.isBefore(committed) ? "a node with an intact copy of " + committed.describe() : "");
+        return lacksCommitted() ? "a node with an intact copy of " + committed.describe() : "";
     }
 
     /**

@@ -1,8 +1,11 @@
 package io.stanchion.node.cluster;
 
 import io.stanchion.node.cluster.discovery.Discovery;
+import io.stanchion.node.cluster.discovery.FoundingRule;
+import io.stanchion.node.raft.LogReports;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
+import io.stanchion.node.storage.ForcedConfiguration;
 import io.stanchion.node.storage.QuarantineDirectory;
 import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.proto.peer.PeerStateReply;
@@ -11,6 +14,7 @@ import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class VoterAdmission {
     private static final Logger log = LoggerFactory.getLogger(VoterAdmission.class);
 
-    /** How long a new cluster waits for nodes that do not answer. */
+    /** How long a start waits for silent nodes where a majority is enough. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String LOG_IS_LOST = "waiting for a leader to add this node again, its log is lost";
@@ -48,6 +52,7 @@ public final class VoterAdmission {
     private final BooleanSupplier stopped;
     private final DataLossDetector rollbackDetector;
     private final long timeoutNanos;
+    private final List<String> foundsWithout;
     private final EncryptionKeyCheck keys;
     private final PeerProbe peerProbe;
     private final MembershipMonitor monitor;
@@ -80,7 +85,8 @@ public final class VoterAdmission {
     /**
      * @param self this node, as configured
      * @param stopped whether to give up waiting
-     * @param timeout how long a new cluster waits for nodes that do not answer
+     * @param timeout how long to wait for silent nodes where a majority is enough
+     * @param foundsWithout the nodes that need not answer before a cluster is founded
      */
     public VoterAdmission(
             DataDirectory data,
@@ -88,8 +94,9 @@ public final class VoterAdmission {
             PeerAddresses others,
             Peers peers,
             BooleanSupplier stopped,
-            Duration timeout) {
-        this(data, self, others, peers, stopped, timeout, null);
+            Duration timeout,
+            List<String> foundsWithout) {
+        this(data, self, others, peers, stopped, timeout, foundsWithout, null);
     }
 
     /** For a node that uses auto configuration if the discovery is on. */
@@ -107,6 +114,7 @@ public final class VoterAdmission {
                 discovery.isOn() ? new SameGroupPeers(peers, discovery::groupId) : peers,
                 stopped,
                 TIMEOUT,
+                discovery.foundsWithout(),
                 discovery.isOn() ? discovery : null);
     }
 
@@ -117,15 +125,17 @@ public final class VoterAdmission {
             Peers peers,
             BooleanSupplier stopped,
             Duration timeout,
+            List<String> foundsWithout,
             @Nullable Discovery discovery) {
         this.autoJoin = discovery == null ? null : new AutoJoin(discovery, data, stopped, this::waitFor);
         this.timeoutNanos = timeout.toNanos();
+        this.foundsWithout = foundsWithout;
         this.data = data;
         this.self = self;
         this.others = others;
         this.peers = peers;
         this.stopped = stopped;
-        this.rollbackDetector = new DataLossDetector(data, others, peers, stopped);
+        this.rollbackDetector = new DataLossDetector(data, others, peers, stopped, timeout);
         this.keys = new EncryptionKeyCheck(data);
         this.peerProbe = new PeerProbe(data, others, peers, stopped, keys);
         this.monitor = new MembershipMonitor(data, self, others, stopped, rollbackDetector, peerProbe, this::waitFor);
@@ -155,6 +165,13 @@ public final class VoterAdmission {
     /** The members according to other nodes, for a node whose own log does not list them. Any thread. */
     List<GroupMember> reportedMembers() {
         return others.reportedMembers();
+    }
+
+    /** Another node, as far as this node knows it. Any thread. */
+    Optional<GroupMember> addressOf(String nodeId) {
+        return others.addresses().stream()
+                .filter(node -> node.nodeId().equals(nodeId))
+                .findFirst();
     }
 
     /** Why this node copies its data from the other nodes; empty if it does not. Any thread. */
@@ -202,7 +219,11 @@ public final class VoterAdmission {
             return false;
         }
         boolean wasMember = data.stage() == DataDirectory.Stage.MEMBER || data.stage() == DataDirectory.Stage.MOVING;
+        if (wasMember && !foundsWithout.isEmpty()) {
+            log.warn("remove bootstrap_without: after a loss of disks, it would found a second cluster");
+        }
         if (data.hasLog()) {
+            rebuildIfRequested();
             RaftLogStartupCheck.LogRange logRange = data.log().inspect();
             if (!wasMember || !logRange.isNothing() || RaftLogStartupCheck.hasMetadata(data.raft())) {
                 if (!rollbackDetector.compare(logRange, idsInLog(), this::waitFor)) {
@@ -233,6 +254,16 @@ public final class VoterAdmission {
             case NONE -> log.debug("no other node knows of a cluster with this one");
         }
         return priorMembership == PriorMembership.NONE;
+    }
+
+    private void rebuildIfRequested() throws IOException {
+        ForcedConfiguration forced = new ForcedConfiguration(data);
+        if (forced.isRequested()) {
+            log.warn("rebuilding the cluster: this node is its only member until the others have joined");
+            RaftLogStartupCheck.LogRange logRange = data.log().inspect();
+            forced.append(localMember(), logRange, VoteFloor.unusedTerm(logRange.term()));
+            followLog();
+        }
     }
 
     /** Waits for a leader. A deposed leader may still have an outdated list of members, so one answer without this node is not enough. */
@@ -340,43 +371,48 @@ public final class VoterAdmission {
     }
 
     /**
-     * Asks the configured nodes until one of them knows this node, or all have answered that they do not. If this node and the nodes that
-     * have answered are a majority, the wait for the others times out. One of the silent nodes may be the only member of a cluster that was
-     * just restored from a backup, and then a second cluster must not be bootstrapped.
+     * Asks the configured nodes until one of them knows this node, or enough have answered that they do not. A new cluster needs all of them. If
+     * one of them has a cluster already, the wait for the others times out.
      */
     private PriorMembership priorMembership() throws IOException, InterruptedException {
-        List<String> configured = others.inFile();
-        int majority = (configured.size() + 1) / 2 + 1;
-        Set<String> asked = new TreeSet<>();
+        int nodes = others.inFile().size() + 1;
+        Set<String> absent = new TreeSet<>(others.inFile());
+        boolean hasMetCluster = false;
         boolean isUnknownToCluster = false;
         long began = System.nanoTime();
         while (!stopped.getAsBoolean()) {
-            for (String other : configured) {
-                PriorMembership priorMembership = asked.contains(other) ? PriorMembership.NONE : pastAt(other, asked);
-                if (priorMembership == PriorMembership.AWAITED || priorMembership == PriorMembership.MEMBER) {
-                    return priorMembership;
+            for (String other : List.copyOf(absent)) {
+                PeerStateReply reply = peerProbe.ask(other);
+                if (reply == null) {
+                    continue;
+                } else if (reply.getAwaited()) {
+                    return PriorMembership.AWAITED;
+                } else if (peerProbe.excludesSelf(reply)) {
+                    isUnknownToCluster = true;
+                } else if (reply.getKnown()) {
+                    return PriorMembership.MEMBER;
                 }
-                isUnknownToCluster |= priorMembership == PriorMembership.NON_MEMBER;
+                hasMetCluster |= reply.getMembersCount() > 0;
+                if (reply.getMembersCount() > 0 || LogReports.hasNoEntries(reply.getLog())) {
+                    absent.remove(other); // otherwise it has data, and names the members when it has started
+                }
             }
-            keys.requireMajorityKey(configured.size() + 1);
-            Set<String> absent = new TreeSet<>(configured);
-            absent.removeAll(asked);
-            int missing = majority - asked.size() - 1;
-            boolean isEnough = absent.stream().allMatch(keys::differs) || System.nanoTime() - began >= timeoutNanos;
-            if (isEnough && (isUnknownToCluster || missing <= 0)) {
+            keys.requireMajorityKey(nodes);
+            String awaited = hasMetCluster ? "" : FoundingRule.awaitedOf(absent, foundsWithout);
+            if (!awaited.isEmpty()) {
+                waitFor("waiting for " + awaited);
+            } else if (!isUnknownToCluster && nodes - absent.size() <= nodes / 2) {
+                waitFor("waiting for a majority: no answer from " + String.join(", ", absent));
+            } else if (!absent.isEmpty() && System.nanoTime() - began < timeoutNanos) {
+                waitFor("waiting a moment for " + String.join(", ", absent));
+            } else {
                 waitFor("");
-                if (!isUnknownToCluster && !absent.stream().allMatch(keys::differs) && !peerProbe.hasMetCluster()) {
+                if (!hasMetCluster && !absent.isEmpty()) {
                     log.warn("beginning a new cluster without {}", String.join(", ", absent));
-                    // The absent nodes may be the rest of a cluster whose majority was emptied.
-                    data.log().skipToTerm(VoteFloor.unusedTerm(0));
+                    data.log().skipToTerm(VoteFloor.unusedTerm(0)); // in case they have data after all
                 }
                 return isUnknownToCluster ? PriorMembership.NON_MEMBER : PriorMembership.NONE;
             }
-            waitFor(
-                    missing > 0
-                            ? "waiting for " + missing + " of the nodes " + String.join(", ", absent)
-                                    + " to begin a new cluster"
-                            : "waiting a moment for " + String.join(", ", absent) + " before a new cluster begins");
             TimeUnit.MILLISECONDS.sleep(PeerProbe.RETRY_MILLIS);
         }
         throw new InterruptedException("stopped while waiting for other nodes");
@@ -387,21 +423,6 @@ public final class VoterAdmission {
             log.info("{}", what);
         }
         waitingFor = what;
-    }
-
-    private PriorMembership pastAt(String other, Set<String> asked) throws DataDirectoryException {
-        PeerStateReply reply = peerProbe.ask(other);
-        if (reply == null) {
-            return PriorMembership.NONE;
-        }
-        asked.add(other);
-        if (reply.getAwaited()) {
-            return PriorMembership.AWAITED;
-        }
-        if (peerProbe.excludesSelf(reply)) {
-            return PriorMembership.NON_MEMBER;
-        }
-        return reply.getKnown() ? PriorMembership.MEMBER : PriorMembership.NONE;
     }
 
     /**

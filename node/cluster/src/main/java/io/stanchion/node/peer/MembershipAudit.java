@@ -26,6 +26,7 @@ final class MembershipAudit {
             case TRANSFER ->
                 "transfer the leadership"
                         + (request.getTransfer().isEmpty() ? "" : " to node " + request.getTransfer());
+            case REBUILD -> "rebuild the cluster from node " + request.getRebuild();
             case CHANGE_NOT_SET -> "make a change that this version does not know";
         };
     }

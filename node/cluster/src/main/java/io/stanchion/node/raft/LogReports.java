@@ -28,7 +28,8 @@ public final class LogReports {
                 || range.filter(RaftLogStartupCheck.LogRange::isNothing).isPresent()) {
             return of(LogReport.State.UNUSABLE, data.marks().committed().term(), LogPosition.NONE, data.marks());
         }
-        return range.map(read -> of(LogReport.State.USABLE, read.term(), read.end(), data.marks()))
+        LogReport.State state = data.marks().doubt().isDamage() ? LogReport.State.DAMAGED : LogReport.State.USABLE;
+        return range.map(read -> of(state, read.term(), read.end(), data.marks()))
                 .orElse(LogReport.getDefaultInstance());
     }
 
@@ -52,6 +53,11 @@ public final class LogReports {
                 .addAllTermStarts(
                         marks.termStarts().stream().map(LogReports::toProto).toList())
                 .build();
+    }
+
+    /** False also if the node has not read its log yet. */
+    public static boolean hasNoEntries(LogReport report) {
+        return report.hasEnd() && report.getEnd().getTerm() == 0;
     }
 
     /** Whether the node has applied an entry of its present term, and so has a log that fits the leader's. */

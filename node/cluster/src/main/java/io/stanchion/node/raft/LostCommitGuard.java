@@ -35,6 +35,9 @@ final class LostCommitGuard implements RequestGuard {
             throw new IOException(
                     "no vote: this node may have lost entries, and another node has more than the candidate");
         }
+        if (!request.getPreVote()) {
+            marks.vote(request.getCandidateTerm());
+        }
     }
 
     @Override

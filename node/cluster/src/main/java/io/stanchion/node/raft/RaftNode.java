@@ -124,6 +124,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         if (settings.isLasting()) {
             data.log().storeMarks();
         }
+        data.log().closePastTerms();
         wasStarted = true;
         RaftServer built = RaftServer.newBuilder()
                 .setParameters(NettyRpcType.use(properties, transport.with(addresses::relocate)))

@@ -8,6 +8,7 @@ import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftPeerIds;
 import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -328,11 +329,18 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /**
      * Records that this data must not be used after the next start. An earlier reason is kept. The record also counts as a passed
      * comparison: an operator who deletes it decides to use the data as it is.
+     *
+     * @throws DataDirectoryException if the disk fails; the record may exist nevertheless, as {@link #quarantineReason} then says
      */
     public void markForQuarantine(String reason) throws DataDirectoryException {
-        changeQuarantineMark(() -> quarantine.mark(reason, Instant.now()));
+        changeQuarantineMark(() -> {
+            storedLog.clearForcedVote();
+            if (quarantineReason.isEmpty()) {
+                quarantineReason = reason; // first: the other nodes must not count on data that may be marked
+            }
+            quarantine.mark(reason, Instant.now());
+        });
         passComparison();
-        storedLog.clearForcedVote();
     }
 
     /** Records that the cluster has lost committed entries. The alarm lasts until an operator ends it. */
@@ -362,6 +370,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             quarantineReason = quarantine.quarantineReason().orElse("");
         } catch (IOException e) {
             throw new DataDirectoryException(root, "cannot be written", e);
+        } catch (UncheckedIOException e) {
+            throw new DataDirectoryException(root, "cannot be written", new IOException(e.getMessage(), e));
         } finally {
             quarantineLock.unlock();
         }
@@ -412,7 +422,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         return identity.present().knownNodes().containsKey(otherNodeId) && !awaits(otherNodeId);
     }
 
-    /** After a restore: another node, which has no data yet, is to become a member and copy the data of this one. */
+    /** After a restore or a rebuild: another node, which has no data yet, is to become a member and copy the data of this one. */
     public void await(String otherNodeId) throws DataDirectoryException {
         identity.change(self -> self.withKnownNode(otherNodeId, NodeIdentityFile.AWAITED));
     }

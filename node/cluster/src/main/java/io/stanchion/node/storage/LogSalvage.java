@@ -179,7 +179,7 @@ public final class LogSalvage {
         FileOperations.syncDirectory(original);
         data.marks().clear();
         data.marks().commit(database);
-        data.marks().putInDoubt("it was salvaged");
+        data.marks().putInDoubt(Doubt.damage("it was salvaged"));
         data.log().accept();
         data.clearQuarantineMark();
         return original;

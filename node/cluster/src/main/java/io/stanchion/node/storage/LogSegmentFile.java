@@ -4,6 +4,7 @@ import io.stanchion.raftsm.store.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * One file of the Raft log. It has a header of eight bytes, and for each entry a length (a varint), the entry, and a CRC32C of both. The
@@ -146,6 +149,29 @@ record LogSegmentFile(Path path, long start, long end) {
             offset = entry.end();
         }
         return repaired;
+    }
+
+    /** Creates an open segment without entries. */
+    static LogSegmentFile createOpen(Path directory, long first) throws IOException {
+        return new LogSegmentFile(Files.createFile(directory.resolve("log_inprogress_" + first)), first, OPEN);
+    }
+
+    /** Appends an entry to this open segment, durably. Ratis must not be running. */
+    void append(LogEntryProto entry) throws IOException {
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        entry.writeDelimitedTo(frame);
+        CRC32C checksum = new CRC32C();
+        checksum.update(frame.toByteArray());
+        int offset = read().bytes;
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(offset);
+            if (offset == 0) {
+                file.write(HEADER);
+            }
+            file.write(frame.toByteArray());
+            file.writeInt((int) checksum.getValue());
+            file.getFD().sync();
+        }
     }
 
     /** Creates a closed segment, without an fsync. */

@@ -4,6 +4,7 @@ import io.stanchion.raftsm.store.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -79,6 +80,36 @@ final class LogSegmentScanner {
         int lastSector = (end - 1) / SECTOR_BYTES * SECTOR_BYTES;
         boolean lacksEnd = end > bytes.length || written <= Math.max(end - Integer.BYTES, lastSector);
         return lacksEnd && frameBehind(begin, index) == null;
+    }
+
+    /**
+     * Whether the unreadable entry at this offset was once written as a whole, so that it may have been confirmed. A power failure during a
+     * write leaves some of its sectors blank, in any order, but changes no single bit. Like {@link #tryRepair}, this may correct the entry.
+     */
+    boolean wasCompleteAt(int begin, long index) {
+        if (tryRepair(begin, index) != null) {
+            return true;
+        }
+        Frame next = frameBehind(begin, index);
+        if (next != null) {
+            return !hasBlankSector(begin, next.begin);
+        }
+        Frame last = uncheckedAt(begin);
+        return last != null
+                && last.position.index() == index
+                && !isTornAt(begin, index)
+                && !hasBlankSector(begin, last.end);
+    }
+
+    /** The first sector counts from {@code begin} on, because it may have earlier entries. */
+    private boolean hasBlankSector(int begin, int end) {
+        for (int sector = begin / SECTOR_BYTES * SECTOR_BYTES; sector < end; sector += SECTOR_BYTES) {
+            IntStream offsets = IntStream.range(Math.max(sector, begin), Math.min(sector + SECTOR_BYTES, bytes.length));
+            if (offsets.allMatch(offset -> bytes[offset] == 0)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Corrects the entry at this offset, in memory, if exactly one of its bits is wrong. Returns null otherwise. */

@@ -205,9 +205,9 @@ public record NodeIdentityFile(
         return AWAITED.equals(knownNodes.get(otherNodeId));
     }
 
-    /** Adds another node with the ID of its directory. An earlier ID is kept. */
+    /** Adds another node with the ID of its directory. An earlier ID is kept, unless the node is {@link #AWAITED}. */
     NodeIdentityFile withKnownNode(String otherNodeId, String otherDirectoryId) {
-        return knownNodes.containsKey(otherNodeId) && !isAwaiting(otherNodeId)
+        return knownNodes.containsKey(otherNodeId) && !isAwaiting(otherNodeId) && !otherDirectoryId.equals(AWAITED)
                 ? this
                 : new NodeIdentityFile(
                         owner,

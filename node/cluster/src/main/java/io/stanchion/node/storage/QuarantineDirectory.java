@@ -6,6 +6,7 @@ import io.stanchion.raftsm.store.Directories;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,7 @@ public final class QuarantineDirectory {
 
     QuarantineDirectory(Path root) {
         this.root = root;
-        this.wasAlarmed = Files.exists(root.resolve(ALARM));
+        this.wasAlarmed = mayExist(ALARM);
     }
 
     static boolean isOwn(String fileName) {
@@ -73,25 +74,32 @@ public final class QuarantineDirectory {
 
     private static Optional<List<String>> lines(Path file) throws IOException {
         try {
-            return Files.exists(file) ? Optional.of(Files.readAllLines(file)) : Optional.empty();
+            return Optional.of(Files.readAllLines(file));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
         } catch (CharacterCodingException e) {
             return Optional.of(List.of());
         }
     }
 
     void mark(String reason, Instant now) throws IOException {
-        writeOnce(root.resolve(MARK), reason, now);
+        writeFirstReason(root.resolve(MARK), reason, now);
     }
 
-    private static void writeOnce(Path file, String reason, Instant now) throws IOException {
-        if (!Files.exists(file)) {
-            AtomicFileWriter.replace(file, TIME.format(now) + "\n" + reason.replaceAll("\\R", " ") + "\n");
-        }
+    /** Keeps an earlier reason, but writes it again: the file may exist although its fsync has failed. */
+    private static void writeFirstReason(Path file, String reason, Instant now) throws IOException {
+        List<String> lines = lines(file).orElse(List.of(TIME.format(now), reason.replaceAll("\\R", " ")));
+        AtomicFileWriter.replace(file, String.join("\n", lines) + "\n");
+    }
+
+    /** Unlike {@link Files#exists}, this does not take an I/O error for a missing file. */
+    private boolean mayExist(String name) {
+        return !Files.notExists(root.resolve(name));
     }
 
     void raiseAlarm(String reason, Instant now) throws IOException {
         wasAlarmed = true;
-        writeOnce(root.resolve(ALARM), reason, now);
+        writeFirstReason(root.resolve(ALARM), reason, now);
     }
 
     /** The alarm with its remedy; empty if there is none. Any thread. */
@@ -111,9 +119,8 @@ public final class QuarantineDirectory {
     }
 
     void clearMark() throws IOException {
-        if (Files.deleteIfExists(root.resolve(MARK))) {
-            FileOperations.syncDirectory(root);
-        }
+        Files.deleteIfExists(root.resolve(MARK));
+        FileOperations.syncDirectory(root);
     }
 
     /** Whether data was quarantined so often within an hour that the disk itself must be bad. */
@@ -144,7 +151,7 @@ public final class QuarantineDirectory {
         Path directory = root.resolve(DIRECTORY_PREFIX + time);
         Files.createDirectories(directory);
         for (String part : parts) {
-            if (Files.exists(root.resolve(part))) {
+            if (mayExist(part)) {
                 FileOperations.rename(root.resolve(part), directory.resolve(part));
             }
         }
@@ -152,7 +159,7 @@ public final class QuarantineDirectory {
         FileOperations.syncDirectory(root);
         FileOperations.rename(root.resolve(MARK), directory.resolve(REASON));
         FileOperations.syncDirectory(root);
-        if (Files.exists(root.resolve(ALARM))) {
+        if (mayExist(ALARM)) {
             log.error("keep {}: it may hold the last copy of acknowledged messages", directory);
         } else {
             log.warn("the data that can't be trusted is in {} now; nothing reads it, and it may be deleted", directory);

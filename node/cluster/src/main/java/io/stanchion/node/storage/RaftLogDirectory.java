@@ -88,9 +88,9 @@ public final class RaftLogDirectory {
      */
     private void beforeCut(Path segment, LogSegmentFile.Content readable) throws IOException {
         requireConfirmed(readable.last(), readable.problem());
-        if (readable.isTorn()
-                && identity.present().incarnations().hasMarks()
-                && marks.doubt().isEmpty()) {
+        boolean areMarksExact =
+                identity.present().incarnations().hasMarks() && marks.doubt().isEmpty();
+        if (readable.isTorn() && areMarksExact) {
             log.info("cut off an entry after {} that was not written as a whole: {}", readable.last(), segment);
             return;
         }
@@ -102,9 +102,17 @@ public final class RaftLogDirectory {
             }
             FileOperations.syncFile(Files.copy(segment, root.resolve(CUT_LOG), StandardCopyOption.REPLACE_EXISTING));
         }
-        marks.putInDoubt("the end of its log was unreadable");
+        marks.putInDoubt(
+                !areMarksExact && wasComplete(segment, readable)
+                        ? Doubt.damage("an entry at the end of its log has become unreadable")
+                        : Doubt.unproven("the end of its log was unreadable"));
         storeMarks();
         log.warn("cut off the end of the log, which is not known to be confirmed: {}", readable.problem());
+    }
+
+    private static boolean wasComplete(Path segment, LogSegmentFile.Content readable) throws IOException {
+        return new LogSegmentScanner(RaftLogStartupCheck.readAll(segment))
+                .wasCompleteAt(readable.bytes(), readable.last() + 1);
     }
 
     RaftLogWatermarks marks() {
@@ -115,6 +123,17 @@ public final class RaftLogDirectory {
     public void storeMarks() throws IOException {
         marks.store();
         identity.change(self -> self.with(self.incarnations().withMarks()));
+    }
+
+    /**
+     * Rules out a second vote in a term of an earlier start. Ratis stores the term and the vote without a checksum, so one flipped bit could
+     * lower the term, or turn a vote for {@code b} into one for {@code c}. Ratis must not be running.
+     */
+    public void closePastTerms() throws IOException {
+        Optional<Path> directory = RaftLogStartupCheck.current(raft);
+        if (directory.isPresent()) {
+            skipToTerm(Math.max(RaftLogStartupCheck.term(directory.get(), true), marks.votedTerm()));
+        }
     }
 
     /** Makes this node refuse candidates up to this term, and leaders before it, as if it had voted for itself. Ratis must not be running. */

@@ -35,15 +35,16 @@ public final class RaftLogWatermarks implements AutoCloseable {
     private final Runnable onDoubtEnded;
     private final ScheduledExecutorService syncs = Threads.newScheduler("log-marks");
 
-    // Heartbeats and votes read these without the lock, so that they never wait for the disk.
+    // Heartbeats and pre-votes read these without the lock, so that they never wait for the disk.
     private volatile LogPosition committed;
     private volatile List<LogPosition> termStarts;
-    private volatile String doubt;
+    private volatile Doubt doubt;
     private volatile LogPosition voteFloor = LogPosition.NONE;
 
     private volatile BiConsumer<String, Throwable> onSyncFailure = log::warn;
 
     private long confirmed;
+    private long votedTerm;
     private long truncatedInTerm;
     private boolean isDirty;
     private boolean isClosed;
@@ -54,7 +55,7 @@ public final class RaftLogWatermarks implements AutoCloseable {
     /** @param isStored false for a new log, and for a log that is not synced */
     RaftLogWatermarks(Path root, String bootId, boolean isStored, Runnable onDoubtEnded) {
         RaftLogWatermarksFile.Content found =
-                isStored ? RaftLogWatermarksFile.read(root, bootId) : RaftLogWatermarksFile.Content.empty("");
+                isStored ? RaftLogWatermarksFile.read(root, bootId) : RaftLogWatermarksFile.Content.empty(Doubt.NONE);
         this.root = root;
         this.bootId = bootId;
         this.onDoubtEnded = onDoubtEnded;
@@ -62,6 +63,7 @@ public final class RaftLogWatermarks implements AutoCloseable {
         this.confirmed = found.confirmed();
         this.committed = found.committed();
         this.termStarts = found.termStarts();
+        this.votedTerm = found.votedTerm();
         this.doubt = found.doubt();
     }
 
@@ -87,13 +89,17 @@ public final class RaftLogWatermarks implements AutoCloseable {
     /** Forgets a log that is deleted. */
     synchronized void clear() {
         confirmed = -1;
+        votedTerm = 0;
         committed = LogPosition.NONE;
         termStarts = List.of();
         endDoubt();
     }
 
-    synchronized void putInDoubt(String reason) {
-        doubt = reason;
+    /** Evidence of damage is kept until the log has caught up. */
+    synchronized void putInDoubt(Doubt found) {
+        if (!doubt.isDamage()) {
+            doubt = found;
+        }
     }
 
     /** Whether the last process may have ended in the middle of a write. */
@@ -117,7 +123,7 @@ public final class RaftLogWatermarks implements AutoCloseable {
     }
 
     /** Why this node cannot prove that its log is complete; empty if it can. */
-    public String doubt() {
+    public Doubt doubt() {
         return doubt;
     }
 
@@ -142,7 +148,7 @@ public final class RaftLogWatermarks implements AutoCloseable {
         voteFloor = LogPosition.NONE;
         if (!doubt.isEmpty()) {
             onDoubtEnded.run();
-            doubt = "";
+            doubt = Doubt.NONE;
         }
     }
 
@@ -151,11 +157,23 @@ public final class RaftLogWatermarks implements AutoCloseable {
         return !end.isBefore(voteFloor);
     }
 
+    /** Records that this node may vote in a term, before a candidate is told so. */
+    public synchronized void vote(long term) throws IOException {
+        requireOpen();
+        if (term > votedTerm) {
+            votedTerm = term;
+            write();
+        }
+    }
+
+    /** The highest term in which this node may have voted; 0 if there is none. */
+    synchronized long votedTerm() {
+        return votedTerm;
+    }
+
     /** Records that the entries up to this index are on disk, before a leader is told so. */
     public synchronized void confirm(long leaderTerm, long index) throws IOException {
-        if (isClosed) {
-            throw new IOException("this node is stopping");
-        }
+        requireOpen();
         if (leaderTerm < truncatedInTerm) {
             throw new IOException("a leader of term " + truncatedInTerm + " replaces these entries");
         }
@@ -167,13 +185,17 @@ public final class RaftLogWatermarks implements AutoCloseable {
 
     /** Records that a leader replaces the entries from this index on. Waits for the disk: the log must never be shorter than its mark. */
     public synchronized void truncate(long leaderTerm, long index) throws IOException {
-        if (isClosed) {
-            throw new IOException("this node is stopping");
-        }
+        requireOpen();
         truncatedInTerm = Math.max(truncatedInTerm, leaderTerm);
         if (index <= confirmed) {
             confirmed = index - 1;
             writeDurably();
+        }
+    }
+
+    private void requireOpen() throws IOException {
+        if (isClosed) {
+            throw new IOException("this node is stopping");
         }
     }
 
@@ -212,7 +234,7 @@ public final class RaftLogWatermarks implements AutoCloseable {
     }
 
     private RaftLogWatermarksFile.Content content() {
-        return new RaftLogWatermarksFile.Content(confirmed, committed, termStarts, doubt, isClosed);
+        return new RaftLogWatermarksFile.Content(confirmed, committed, termStarts, votedTerm, doubt, isClosed);
     }
 
     private void write() throws IOException {

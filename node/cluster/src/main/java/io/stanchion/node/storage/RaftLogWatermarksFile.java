@@ -37,13 +37,19 @@ final class RaftLogWatermarksFile implements AutoCloseable {
     private final ByteBuffer sector = ByteBuffer.allocate(BYTES);
 
     /**
+     * @param votedTerm the highest term in which the node may have voted
      * @param doubt why the log may have had more than these marks say; empty if they are exact
      * @param isClosed whether the node has stopped in order
      */
     record Content(
-            long confirmed, LogPosition committed, List<LogPosition> termStarts, String doubt, boolean isClosed) {
-        static Content empty(String doubt) {
-            return new Content(-1, LogPosition.NONE, List.of(), doubt, false);
+            long confirmed,
+            LogPosition committed,
+            List<LogPosition> termStarts,
+            long votedTerm,
+            Doubt doubt,
+            boolean isClosed) {
+        static Content empty(Doubt doubt) {
+            return new Content(-1, LogPosition.NONE, List.of(), 0, doubt, false);
         }
     }
 
@@ -76,9 +82,9 @@ final class RaftLogWatermarksFile implements AutoCloseable {
             ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(path));
             return in.limit() == BYTES && in.getInt(CHECKSUM_AT) == checksum(in)
                     ? parse(in, bootId, originOf(path))
-                    : Content.empty(path + " is corrupt");
+                    : Content.empty(Doubt.damage(path + " is corrupt"));
         } catch (IOException e) {
-            return Content.empty(path + " cannot be read: " + IoErrors.of(e));
+            return Content.empty(Doubt.damage(path + " cannot be read: " + IoErrors.of(e)));
         }
     }
 
@@ -86,7 +92,9 @@ final class RaftLogWatermarksFile implements AutoCloseable {
         boolean isSameBoot = in.getInt() == bootId.hashCode() && !bootId.isEmpty();
         boolean isOriginal = in.getInt() == origin;
         boolean wasInDoubt = in.get() != 0;
+        boolean wasDamaged = in.get() != 0;
         boolean isClosed = in.get() != 0;
+        long votedTerm = in.getLong();
         long confirmed = in.getLong();
         LogPosition committed = new LogPosition(in.getLong(), in.getLong());
         List<LogPosition> termStarts = new ArrayList<>();
@@ -94,16 +102,17 @@ final class RaftLogWatermarksFile implements AutoCloseable {
             termStarts.add(new LogPosition(in.getLong(), in.getLong()));
         }
 
-        String doubt = "";
-        if (!isOriginal) {
-            doubt = "its files were copied, or their owner, mode or SELinux label was set"
-                    + " (on Kubernetes, set fsGroupChangePolicy: OnRootMismatch)";
+        Doubt doubt = Doubt.NONE;
+        if (wasDamaged) {
+            doubt = Doubt.damage("it has not caught up since its disk was found damaged");
+        } else if (!isOriginal) {
+            doubt = Doubt.unproven("its files were copied, or their owner, mode or SELinux label was set");
         } else if (!isClosed && !isSameBoot) {
-            doubt = "its machine may have lost power";
+            doubt = Doubt.unproven("its machine may have lost power");
         } else if (wasInDoubt) {
-            doubt = "it has not caught up since it may have lost entries";
+            doubt = Doubt.unproven("it has not caught up since it may have lost entries");
         }
-        return new Content(confirmed, committed, List.copyOf(termStarts), doubt, isClosed);
+        return new Content(confirmed, committed, List.copyOf(termStarts), votedTerm, doubt, isClosed);
     }
 
     private static int originOf(Path path) throws IOException {
@@ -119,14 +128,20 @@ final class RaftLogWatermarksFile implements AutoCloseable {
 
     void write(Content content) throws IOException {
         sector.clear().putInt(boot).putInt(origin);
-        sector.put((byte) (content.doubt.isEmpty() ? 0 : 1)).put((byte) (content.isClosed ? 1 : 0));
-        sector.putLong(content.confirmed);
+        put(!content.doubt.isEmpty());
+        put(content.doubt.isDamage());
+        put(content.isClosed);
+        sector.putLong(content.votedTerm).putLong(content.confirmed);
         put(content.committed);
         sector.putInt(content.termStarts.size());
         content.termStarts.forEach(this::put);
         sector.putInt(CHECKSUM_AT, checksum(sector));
         file.seek(0);
         file.write(sector.array());
+    }
+
+    private void put(boolean flag) {
+        sector.put((byte) (flag ? 1 : 0));
     }
 
     private void put(LogPosition position) {

@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.proto.peer.EntryPosition;
 import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.PeerStateReply;
@@ -42,7 +43,10 @@ public final class FakePeers implements VoterAdmission.Peers {
         public List<String> members = List.of();
         public boolean isCommitted = true;
 
-        public LogReport log = LogReport.getDefaultInstance();
+        public LogReport log = LogReport.newBuilder()
+                .setState(LogReport.State.UNUSABLE)
+                .setEnd(EntryPosition.newBuilder().setIndex(-1))
+                .build();
         /** Of the names in the Raft group. */
         public String ending = "";
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.DataDirectory;
+import io.stanchion.node.storage.LogFiles;
 import io.stanchion.node.storage.RaftLogDirectory;
 import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.raftsm.store.CheckpointSource;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
-/** One follower lags, the other has got an old copy of its directory, and only the old leader has the last acknowledged messages. */
+/** One follower lags, the other has lost its marks and the end of its log, and only the old leader has the last acknowledged messages. */
 @InSuite(Suite.FAILOVER)
 @Execution(CONCURRENT)
 class LastCopyIT {
@@ -49,6 +50,7 @@ class LastCopyIT {
         TestMember.together(group.members, TestMember::stop);
         rolledBack.loseEverything();
         TestDirectories.copy(copy, rolledBack.directory());
+        LogFiles.spoilMarks(rolledBack.directory());
 
         started =
                 CompletableFuture.runAsync(() -> rolledBack.take(TestMember::start), task -> new Thread(task).start());

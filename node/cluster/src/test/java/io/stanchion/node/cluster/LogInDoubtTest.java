@@ -12,7 +12,10 @@ import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,8 +37,53 @@ class LogInDoubtTest extends MembershipFixture {
     }
 
     @Test
-    void shouldWaitForAnAbsentVoterWhileJoiningUntilTheVoteIsForced() throws Exception {
+    void shouldWaitForAnAbsentVoterAndThenTakeTheFloorOfTheMajorityInAnUnusedTerm() throws Exception {
         startWith("a", "b", "c");
+        reportLog("b", 12);
+        others.node("c").isUp = false;
+        stopped = false;
+        Duration timeout = Duration.ofMillis(300);
+        long began = System.nanoTime();
+
+        assertThat(membership(timeout, "b", "c").mayVote()).isTrue();
+
+        assertThat(System.nanoTime() - began).isGreaterThan(timeout.toNanos());
+        assertThat(data.marks().mayElect(new LogPosition(1, 11))).isFalse();
+        assertThat(data.marks().mayElect(new LogPosition(1, 12))).isTrue();
+        assertThat(data.log().inspect().term()).isGreaterThan(1_000_000);
+    }
+
+    @Test
+    void shouldKeepWaitingIfAQuarantinedVoterRemembersALaterCommit() throws Exception {
+        startWith("a", "b", "c");
+        reportLog("b", 12);
+        others.node("c").isUp = false;
+        others.node("b").log = others.node("b").log.toBuilder()
+                .setState(LogReport.State.UNUSABLE)
+                .build();
+
+        assertThatThrownBy(membership("b", "c")::mayVote).isInstanceOf(InterruptedException.class);
+    }
+
+    @Test
+    void shouldNotTakeItsFloorFromADamagedVoterThatCannotBeElected() throws Exception {
+        startWith("a", "b", "c", "d", "e");
+        reportLog("b", 9);
+        reportLog("c", 9);
+        reportLog("d", 12);
+        others.node("e").isUp = false;
+        others.node("d").log = others.node("d").log.toBuilder()
+                .setState(LogReport.State.DAMAGED)
+                .build();
+
+        assertThat(membership("b", "c", "d", "e").mayVote()).isTrue();
+        assertThat(data.marks().mayElect(new LogPosition(1, 9))).isTrue();
+    }
+
+    @Test
+    void shouldWaitWithDamageForAnAbsentVoterWhileJoiningUntilTheVoteIsForced() throws Exception {
+        startWith("a", "b", "c");
+        restartAfter(LogFiles::spoilMarks);
         data.enter(DataDirectory.Stage.JOINING);
         reportLog("b", 9);
         others.node("c").isUp = false;
@@ -44,7 +92,7 @@ class LogInDoubtTest extends MembershipFixture {
         RaftLogDirectory.forceVote(directory);
         membership("b", "c").mayVote();
 
-        assertThat(data.marks().doubt()).isEmpty();
+        assertThat(data.marks().doubt().reason()).isEmpty();
         assertThat(data.log().isVoteForced()).isFalse();
     }
 
@@ -68,20 +116,20 @@ class LogInDoubtTest extends MembershipFixture {
         data.log().storeMarks();
         data.marks().adoptTermStarts(starts);
         data.marks().commit(new LogPosition(2, 5_000));
-        cutPower();
+        restartAfter(LogFiles::cutPower);
         assertThat(data.marks().termStarts()).isEqualTo(starts);
     }
 
     /** The node gives up where it would wait. */
     private void startWith(String... members) throws IOException {
         LogFiles.write(data, 9, 9, List.of(members));
-        cutPower();
+        restartAfter(LogFiles::cutPower);
         stopped = true;
     }
 
-    private void cutPower() throws IOException {
+    private void restartAfter(ThrowingConsumer<Path> fault) throws IOException {
         data.close();
-        LogFiles.cutPower(directory);
+        fault.accept(directory);
         data = DataDirectory.open(directory, "orders", "a", Encryption.off(), 1);
     }
 

@@ -23,6 +23,7 @@ public abstract class MembershipFixture {
     public final List<String> turns = new ArrayList<>();
     public DataDirectory data;
     public volatile boolean stopped;
+    public List<String> foundsWithout = List.of();
 
     /** Where the other nodes look for it, too. */
     public GroupMember self = new GroupMember("a", "", 0, 0);
@@ -60,9 +61,9 @@ public abstract class MembershipFixture {
         return membership(Duration.ZERO, otherNodes);
     }
 
-    /** A membership that waits this long for silent nodes before it begins a new cluster. */
+    /** A membership that waits this long for silent nodes where a majority is enough. */
     public VoterAdmission membership(Duration timeout, String... otherNodes) {
-        return new VoterAdmission(data, self, known(otherNodes), others, () -> stopped, timeout);
+        return new VoterAdmission(data, self, known(otherNodes), others, () -> stopped, timeout, foundsWithout);
     }
 
     /** Of a configuration that names these and this node. */

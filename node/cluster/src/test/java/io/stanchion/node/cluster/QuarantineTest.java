@@ -10,6 +10,7 @@ import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a node stops using its data, and when it must go on with it. */
 @Execution(CONCURRENT)
@@ -95,6 +98,29 @@ class QuarantineTest {
         quarantine("b", "c").quarantine("bad");
         await().until(() -> calls.contains("restart bad"));
         assertThat(calls).containsExactly("transfer", "transfer", "transfer", "restart bad");
+    }
+
+    @Test
+    void shouldWithdrawAMarkAfterAFailedWriteAndLeaveWhenTheDiskWorksAgain() throws IOException {
+        answers.putAll(Map.of("b", WELL, "c", WELL));
+        Path obstacle = Files.createDirectory(directory.resolve("identity.new")); // written after the mark
+
+        quarantine("b", "c").quarantine("bad");
+
+        await().until(() -> calls.size() >= 2 && Files.notExists(directory.resolve("quarantine")));
+        assertThat(calls).containsOnly("transfer");
+        Files.delete(obstacle);
+        await().until(() -> calls.contains("restart bad"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"force-vote", "quarantine.new", "identity.new"})
+    void shouldEndIfTheReplicaIsBrokenAndAFileCannotBeChanged(String file) throws IOException {
+        Files.createDirectories(directory.resolve(file).resolve("obstacle"));
+
+        quarantine("b", "c").quarantineNow("bad", new IllegalStateException());
+
+        await().until(() -> calls.contains("end bad"));
     }
 
     @Test

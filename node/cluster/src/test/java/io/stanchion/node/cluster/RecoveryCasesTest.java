@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,12 +29,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three nodes have stopped, and return in every state and order. Real {@link VoterAdmission}s decide on real directories. The test then plays
+ * All nodes have stopped, and return in every state, some of them late. Real {@link VoterAdmission}s decide on real directories. The test then plays
  * every election that their decisions and the rules of Raft allow. No node remembers a watermark, which is the worst case.
+ *
+ * <p>The wait for absent voters takes no time here. A node that needs any other wait counts as down, so an intact majority that passes serves
+ * after ten seconds and one election.
  */
 @EnabledOnOs(OS.LINUX) // elsewhere every crash counts as a power failure
 class RecoveryCasesTest {
-    private static final List<String> IDS = List.of("a", "b", "c");
 
     /** All nodes had the entries up to here. */
     private static final int OLD = 4;
@@ -45,10 +48,16 @@ class RecoveryCasesTest {
         INTACT,
         /** Intact, but the marks of the last entries had not reached the disk. */
         POWER_CUT,
+        /** As {@link #POWER_CUT}, in the middle of a write. */
+        TORN,
+        COPIED,
         /** Intact, but does not return. */
         AWAY,
         LAGGING,
+        MARKS_SPOILT,
         LENGTH_FLIPPED,
+        /** The flipped bit is behind the mark. */
+        FLIPPED_WITH_POWER_CUT,
         CUT_BETWEEN_ENTRIES,
         /** The last entries and their marks are gone. */
         CUT_WITH_POWER_CUT,
@@ -56,11 +65,16 @@ class RecoveryCasesTest {
         WIPED;
 
         boolean hasCopy() {
-            return this == INTACT || this == POWER_CUT || this == AWAY;
+            return (isIntact() && this != LAGGING) || this == AWAY || this == MARKS_SPOILT;
         }
 
-        boolean hasProof() {
-            return this == INTACT || this == LAGGING;
+        boolean isIntact() {
+            return EnumSet.of(INTACT, POWER_CUT, TORN, COPIED, LAGGING).contains(this);
+        }
+
+        /** The node has lost entries, and only a node that has them can tell. */
+        boolean looksIntact() {
+            return this == CUT_WITH_POWER_CUT || this == ROLLED_BACK;
         }
 
         boolean needsRebuild() {
@@ -69,26 +83,52 @@ class RecoveryCasesTest {
     }
 
     private final Map<String, Node> running = new ConcurrentSkipListMap<>();
+    private List<String> ids = List.of();
 
-    /** The nodes are interchangeable, so the orders of the states are all orders of return. A majority had the entries. */
+    /** The nodes are interchangeable. Of five, the states that decide alike are left out. A majority had the entries. */
     static Stream<List<State>> cases() {
-        return Stream.of(State.values())
-                .flatMap(a -> Stream.of(State.values())
-                        .flatMap(b -> Stream.of(State.values()).map(c -> List.of(a, b, c))))
-                .filter(states -> Collections.frequency(states, State.LAGGING) <= 1)
+        List<State> ofFive = List.of(
+                State.POWER_CUT,
+                State.AWAY,
+                State.LAGGING,
+                State.FLIPPED_WITH_POWER_CUT,
+                State.ROLLED_BACK,
+                State.WIPED);
+        return Stream.concat(combinations(List.of(State.values()), 3), combinations(ofFive, 5))
+                .filter(states -> Collections.frequency(states, State.LAGGING) <= states.size() / 2)
                 .filter(states -> states.stream().anyMatch(State::hasCopy));
+    }
+
+    private static Stream<List<State>> combinations(List<State> states, int nodes) {
+        if (nodes == 0) {
+            return Stream.of(List.of());
+        }
+        return states.stream()
+                .flatMap(first -> combinations(states.subList(states.indexOf(first), states.size()), nodes - 1)
+                        .map(rest ->
+                                Stream.concat(Stream.of(first), rest.stream()).toList()));
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void shouldKeepAnEntryWithOneIntactCopyOrWait(List<State> states) throws IOException {
+    void shouldServeWithAnIntactMajorityAndKeepEveryEntry(List<State> states) throws IOException {
+        ids = List.of("a", "b", "c", "d", "e").subList(0, states.size());
         try (MemoryStore store = MemoryStore.create()) {
             try {
-                for (int i = 0; i < IDS.size(); i++) {
-                    if (states.get(i) != State.AWAY && !hasFoundedAnew()) {
-                        running.put(IDS.get(i), new Node(store.directory(), IDS.get(i), states.get(i)));
-                        decideAndCheck();
+                for (int i = 0; i < ids.size(); i++) {
+                    if (states.get(i) != State.AWAY) {
+                        running.put(ids.get(i), new Node(store.directory(), ids.get(i), states.get(i)));
                     }
+                }
+                decideAndCheck();
+                // The absent nodes return late, unless the others have given up their entries.
+                if (states.contains(State.AWAY) && !hasUndetectableLoss()) {
+                    for (String id : ids) {
+                        if (!running.containsKey(id)) {
+                            running.put(id, new Node(store.directory(), id, State.POWER_CUT));
+                        }
+                    }
+                    decideAndCheck();
                 }
             } finally {
                 for (Node node : running.values()) {
@@ -99,33 +139,36 @@ class RecoveryCasesTest {
     }
 
     private void decideAndCheck() throws IOException {
-        if (running.size() == 1) {
-            return;
-        }
-        for (int round = 0; round < 2; round++) { // in the first one, a node may not have read its log yet
-            for (Node node : running.values()) {
-                node.decide();
-            }
+        for (Node node : running.values()) {
+            node.decide();
         }
         List<Node> winners = running.values().stream().filter(this::canWin).toList();
-        if (hasFoundedAnew()) {
-            for (Node winner : winners) {
-                LogPosition first = new LogPosition(winner.data.log().inspect().term() + 1, 0);
-                assertThat(first.fitsWith(ACKNOWLEDGED))
-                        .as("the third node must notice, and keep its copy in quarantine")
-                        .isFalse();
-            }
-            return;
+        boolean haveAllReturned = running.size() == ids.size();
+        if (isMajority(count(State::isIntact))
+                || (haveAllReturned && isMajority(count(state -> !state.needsRebuild())))) {
+            assertThat(winners).as("nodes that can be elected").isNotEmpty();
         }
-        assertThat(winners).allSatisfy(winner -> assertThat(winner.end()).isEqualTo(ACKNOWLEDGED));
-        boolean mustRecover =
-                count(State::hasProof) >= 2 || (running.size() == IDS.size() && count(State::needsRebuild) <= 1);
-        assertThat(!winners.isEmpty()).as("a leader can be elected").isEqualTo(mustRecover);
+        if (!hasUndetectableLoss()) {
+            assertThat(winners).allSatisfy(winner -> assertThat(winner.end()).isEqualTo(ACKNOWLEDGED));
+        }
+        for (Node node : running.values()) {
+            if (node.votes && node.state.looksIntact() && !haveAllReturned) {
+                assertThat(node.data.log().inspect().term())
+                        .as("an absent node must notice a loss by the term, and keep its copy in quarantine")
+                        .isGreaterThan(1_000_000);
+            }
+        }
     }
 
-    /** Two empty nodes without the third cannot tell this from the first start of a cluster. */
-    private boolean hasFoundedAnew() {
-        return running.size() == 2 && count(State.WIPED::equals) == 2;
+    /** What the rule gives up: a loss that leaves no trace, while all copies that could be elected are away. */
+    private boolean hasUndetectableLoss() {
+        return running.size() < ids.size()
+                && count(State::looksIntact) > 0
+                && count(state -> state.isIntact() && state.hasCopy()) == 0;
+    }
+
+    private boolean isMajority(long nodes) {
+        return nodes > ids.size() / 2;
     }
 
     private long count(Predicate<State> which) {
@@ -134,23 +177,25 @@ class RecoveryCasesTest {
 
     private boolean canWin(Node candidate) {
         return candidate.grants(candidate)
-                && running.values().stream()
-                                .filter(voter -> voter.grants(candidate))
-                                .count()
-                        >= 2;
+                && isMajority(running.values().stream()
+                        .filter(voter -> voter.grants(candidate))
+                        .count());
     }
 
     private static DataDirectory open(Path root, String id) throws IOException {
         return DataDirectory.open(root, "orders", id, Encryption.off(), 1);
     }
 
-    private static void leaveBehind(Path root, String id, State state) throws IOException {
-        Path original = state == State.ROLLED_BACK ? root.resolveSibling(id + "-original") : root;
+    private void leaveBehind(Path root, String id, State state) throws IOException {
+        Path original =
+                state == State.ROLLED_BACK || state == State.COPIED ? root.resolveSibling(id + "-original") : root;
         long last = state == State.LAGGING || state == State.ROLLED_BACK ? OLD : ACKNOWLEDGED.index();
-        boolean hasLostPower = state == State.POWER_CUT || state == State.CUT_WITH_POWER_CUT;
+        boolean hasLostPower = EnumSet.of(
+                        State.POWER_CUT, State.TORN, State.FLIPPED_WITH_POWER_CUT, State.CUT_WITH_POWER_CUT)
+                .contains(state);
         try (DataDirectory data = open(original, id)) {
-            LogFiles.write(data, last, hasLostPower ? OLD : last, IDS);
-            for (String other : IDS) {
+            LogFiles.write(data, state == State.TORN ? last + 1 : last, hasLostPower ? OLD : last, ids);
+            for (String other : ids) {
                 data.remember(other, "the first directory");
             }
         }
@@ -160,9 +205,11 @@ class RecoveryCasesTest {
             LogFiles.kill(original);
         }
         switch (state) {
-            case LENGTH_FLIPPED -> LogFiles.flip(root, LogFiles.offsetOf(OLD + 1) + 1, 0x40);
+            case TORN -> LogFiles.truncate(root, LogFiles.offsetOf(last + 1) + 50);
+            case MARKS_SPOILT -> LogFiles.spoilMarks(root);
+            case LENGTH_FLIPPED, FLIPPED_WITH_POWER_CUT -> LogFiles.flip(root, LogFiles.offsetOf(OLD + 1) + 1, 0x40);
             case CUT_BETWEEN_ENTRIES, CUT_WITH_POWER_CUT -> LogFiles.truncate(root, LogFiles.offsetOf(OLD + 1));
-            case ROLLED_BACK -> TestDirectories.copy(original, root);
+            case ROLLED_BACK, COPIED -> TestDirectories.copy(original, root);
             case WIPED -> TestDirectories.delete(root);
             default -> {}
         }
@@ -179,6 +226,11 @@ class RecoveryCasesTest {
             leaveBehind(directory.resolve(id), id, state);
             this.state = state;
             this.data = open(directory.resolve(id), id);
+            try {
+                data.log().inspect();
+            } catch (CorruptDataException e) {
+                data.markForQuarantine(CorruptDataException.reasonIn(e));
+            }
         }
 
         /** Starts, and gives up where it would wait. */
@@ -187,15 +239,19 @@ class RecoveryCasesTest {
                 return;
             }
             List<GroupMember> all =
-                    IDS.stream().map(id -> new GroupMember(id, id, 4300, 4301)).toList();
+                    ids.stream().map(id -> new GroupMember(id, id, 4300, 4301)).toList();
             PeerAddresses others = new PeerAddresses(data.nodeId(), all, changed -> {});
             hasAsked = false;
             try {
                 votes = new VoterAdmission(
-                                data, all.get(IDS.indexOf(data.nodeId())), others, this, () -> hasAsked, Duration.ZERO)
+                                data,
+                                all.get(ids.indexOf(data.nodeId())),
+                                others,
+                                this,
+                                () -> hasAsked,
+                                Duration.ZERO,
+                                List.of())
                         .mayVote();
-            } catch (CorruptDataException e) {
-                data.markForQuarantine(CorruptDataException.reasonIn(e));
             } catch (InterruptedException waiting) {
                 votes = false;
             }

@@ -127,8 +127,8 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
         try {
             log.start();
             DataDirectory own = data; // this node may be started again before the watch of this start ends
-            membership =
-                    new VoterAdmission(own, self(), known, this, () -> !running || data != own, Duration.ofSeconds(10));
+            membership = new VoterAdmission(
+                    own, self(), known, this, () -> !running || data != own, Duration.ofSeconds(10), List.of());
             raft.start(membership.mayVote(), loss -> onCorruption(loss.getMessage(), loss));
             membership.complete(this);
             attend(membership);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
+import io.stanchion.proto.peer.EntryPosition;
+import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may vote, and what the others are asked before. */
 @Execution(CONCURRENT)
@@ -40,12 +44,33 @@ class VoterAdmissionTest extends MembershipFixture {
         assertThat(data.knows("b")).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"is down", "has another key", "reads its log", "has entries"})
+    void shouldNotBeginAClusterWhileOneNode(String state) {
+        FakePeers.Node b = others.node("b");
+        switch (state) {
+            case "is down" -> b.isUp = false;
+            case "has another key" -> b.keyCheck = "another key";
+            case "reads its log" -> b.log = LogReport.getDefaultInstance();
+            default ->
+                b.log = b.log.toBuilder()
+                        .setEnd(EntryPosition.newBuilder().setTerm(1))
+                        .build();
+        }
+        others.onCall = () -> stopped = true;
+        VoterAdmission membership = membership("b", "c");
+
+        assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
+        assertThat(membership.waitingFor()).endsWith("-cluster_bootstrap_without b");
+    }
+
     @Test
-    void shouldBeginAClusterWithoutTheOneNodeThatEncryptsOtherwise() throws Exception {
-        others.node("b").keyCheck = "another key";
+    void shouldBeginAClusterInAnUnusedTermWithoutANodeThatAnOperatorNames() throws Exception {
+        others.node("b").isUp = false;
+        foundsWithout = List.of("b");
+
         assertThat(membership("b", "c").mayVote()).isTrue();
-        assertThat(data.knows("b")).isFalse();
-        assertThat(data.knows("c")).isTrue();
+        assertThat(data.log().inspect().term()).isGreaterThan(1_000_000);
     }
 
     @Test
@@ -119,7 +144,8 @@ class VoterAdmissionTest extends MembershipFixture {
     }
 
     @Test
-    void shouldVoteWhenAMajorityHasNeverMetIt() throws Exception {
+    void shouldVoteWhenAMajorityHasNeverMetItAndTheClusterListsIt() throws Exception {
+        others.node("c").members = List.of("a", "b", "c");
         others.node("b").isUp = false;
         assertThat(membership("b", "c").mayVote()).isTrue();
         assertThat(data.stage()).isEqualTo(DataDirectory.Stage.NEW);
@@ -156,6 +182,7 @@ class VoterAdmissionTest extends MembershipFixture {
 
     @Test
     void shouldWaitForAMajority() throws Exception {
+        foundsWithout = List.of("b", "c");
         others.node("b").isUp = false;
         others.node("c").upAfter = 2;
         assertThat(membership("b", "c").mayVote()).isTrue();
@@ -164,6 +191,7 @@ class VoterAdmissionTest extends MembershipFixture {
 
     @Test
     void shouldNotTakeItsOwnQuestionOfAMomentAgoForAnEarlierIncarnation() throws Exception {
+        foundsWithout = List.of("c", "e");
         others.node("c").isUp = false;
         others.node("d").upAfter = 2;
         others.node("e").isUp = false;
@@ -174,6 +202,7 @@ class VoterAdmissionTest extends MembershipFixture {
 
     @Test
     void shouldNotTakeAQuestionWhoseAnswerWasLostForAnEarlierIncarnation() throws Exception {
+        foundsWithout = List.of("c");
         others.node("b").losesAnswer = true;
         others.node("c").isUp = false;
         assertThat(membership("b", "c").mayVote()).isTrue();
@@ -380,7 +409,7 @@ class VoterAdmissionTest extends MembershipFixture {
         others.onCall = () -> stopped = true;
         VoterAdmission membership = membership("b", "c");
         assertThatThrownBy(membership::mayVote).isInstanceOf(InterruptedException.class);
-        assertThat(membership.waitingFor()).isEqualTo("waiting for 1 of the nodes b, c to begin a new cluster");
+        assertThat(membership.waitingFor()).startsWith("waiting for b, c: a new cluster needs all listed nodes");
     }
 
     @Test

@@ -38,6 +38,10 @@ class DamagedLogTest {
     }
 
     private String doubtAtStart() throws IOException {
+        return start().reason();
+    }
+
+    private Doubt start() throws IOException {
         try (DataDirectory data = open()) {
             data.log().inspect();
             data.log().storeMarks();
@@ -111,11 +115,49 @@ class DamagedLogTest {
     @Test
     void shouldBeInDoubtWhenItsMarksAreDamagedOrGone() throws IOException {
         writeLog(LAST, CLUSTER);
-        Files.write(root.resolve(RaftLogWatermarksFile.NAME), new byte[512]);
+        LogFiles.spoilMarks(root);
         assertThat(doubtAtStart()).contains("is corrupt");
 
         Files.delete(root.resolve(RaftLogWatermarksFile.NAME));
         assertThat(doubtAtStart()).contains("cannot be read");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 1, 64", "6, 50, 255", "9, 1, 64", "9, 50, 1", "9, 50, 255"})
+    void shouldRememberAChangedEntryBehindAnOutdatedMarkAsDamage(int index, int offset, int mask) throws IOException {
+        writeLog(4, CLUSTER);
+        LogFiles.cutPower(root);
+        LogFiles.flip(root, LogFiles.offsetOf(index) + offset, mask);
+
+        assertThat(start().isDamage()).isTrue();
+        LogFiles.cutPower(root);
+        assertThat(start().isDamage()).as("after the entry was cut off").isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512, 1024", "1024, 1536", "1400, 1536"})
+    void shouldNotTakeTheUnwrittenPartOfALastWriteForDamage(int from, int to) throws IOException {
+        writeLog(1, CLUSTER);
+        LogFiles.cutPower(root);
+        LogFiles.blank(root, from, to);
+
+        assertThat(start()).isEqualTo(Doubt.unproven("the end of its log was unreadable"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"term=7\nvotedFor=c", "term=6\nvotedFor=b"})
+    void shouldNotVoteAgainInATermWhoseVoteHasAFlippedBit(String flipped) throws IOException {
+        try (DataDirectory data = open()) {
+            LogFiles.write(data, LAST, LAST, CLUSTER);
+            data.marks().vote(7);
+        }
+        Path vote = Files.writeString(LogFiles.segment(root).resolveSibling("raft-meta"), flipped);
+
+        try (DataDirectory data = open()) {
+            data.log().closePastTerms();
+        }
+
+        assertThat(Files.readAllLines(vote)).contains("term=7", "votedFor=a");
     }
 
     @Test

@@ -83,6 +83,17 @@ public final class LogFiles {
         Files.write(segment(root), bytes);
     }
 
+    /** Overwrites a range with zeros, as if it had never reached the disk. */
+    public static void blank(Path root, int from, int to) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment(root));
+        Arrays.fill(bytes, from, to, (byte) 0);
+        Files.write(segment(root), bytes);
+    }
+
+    public static void spoilMarks(Path root) throws IOException {
+        Files.write(root.resolve(RaftLogWatermarksFile.NAME), new byte[512]);
+    }
+
     public static void truncate(Path root, int bytes) throws IOException {
         Files.write(segment(root), Arrays.copyOf(Files.readAllBytes(segment(root)), bytes));
     }
@@ -103,7 +114,12 @@ public final class LogFiles {
                         root,
                         bootId,
                         new RaftLogWatermarksFile.Content(
-                                closed.confirmed(), closed.committed(), closed.termStarts(), "", false))
+                                closed.confirmed(),
+                                closed.committed(),
+                                closed.termStarts(),
+                                closed.votedTerm(),
+                                closed.doubt(),
+                                false))
                 .close();
     }
 }

@@ -1,6 +1,7 @@
 package io.stanchion.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +44,15 @@ class QuarantineDirectoryTest {
         reasons.move(PARTS);
         assertThat(reasons.quarantineReason()).isEmpty();
         assertThat(reasons.lastReason()).contains("no reason is noted");
+    }
+
+    @Test
+    void shouldNotTakeAnExistingMarkForADurableOne() throws Exception {
+        Files.writeString(root.resolve("quarantine"), "20260301T120000Z\nits fsync has failed\n");
+        Files.createDirectory(root.resolve("quarantine.new"));
+
+        assertThatThrownBy(() -> new QuarantineDirectory(root).mark("again", NOON))
+                .isInstanceOf(IOException.class);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.cluster.AdminAddressFile;
 import io.stanchion.node.cluster.ClusterMemoryBudget;
 import io.stanchion.node.cluster.ClusterPeers;
+import io.stanchion.node.cluster.ClusterRebuilder;
 import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.cluster.DiskAlarm;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
@@ -62,6 +63,7 @@ final class MembershipServices {
     private final Discovery discovery;
     private final VoterAdmission membership;
     private final Quarantine quarantine;
+    private final ClusterRebuilder rebuilder;
     private final ReplicaComparison comparison;
     private final FeatureLevelUpgrader level;
     private final SlowLeaderMonitor latencyMonitor;
@@ -87,6 +89,8 @@ final class MembershipServices {
         this.closeStack = closeStack;
         this.disk = storage.space();
         this.watermarks = new PeerWatermarks(data);
+        this.rebuilder = new ClusterRebuilder(
+                data, replica.raft(), links, member -> discovery().hasEmptyNodeFor(member), events::onRestart);
         this.discovery = closeStack.add(
                 "discovery",
                 new Discovery(
@@ -94,7 +98,8 @@ final class MembershipServices {
                         ConfiguredMembers.all(config),
                         data,
                         replica.raft(),
-                        new Discovery.Links(new AdminCalls(links.tls()), links::isConnected, this::onDiscovered),
+                        new Discovery.Links(
+                                new AdminCalls(links.tls()), links::isConnected, this::onDiscovered, rebuilder::advice),
                         events));
         this.membership = new VoterAdmission(
                 data, ConfiguredMembers.self(config), links.peerAddresses(), links, closeStack::isClosing, discovery);
@@ -150,6 +155,9 @@ final class MembershipServices {
         AdminAddressFile.delete(data.root()); // left by the last start; commands wait until a new file exists
         discovery.open();
         links.start(newRequestHandler(healthCheck, admin));
+        if (!config.cluster().isStandalone()) {
+            everySecond("watching for a lost majority", unlessClosing(rebuilder::poll));
+        }
         if (discovery.isOn()) {
             FailureLoggingTask.schedule(timers, "discovery", discovery::poll, 0, Discovery.POLL_MILLIS);
         }
@@ -172,6 +180,7 @@ final class MembershipServices {
                 replica.group(),
                 membership,
                 discovery,
+                rebuilder,
                 links.joinValidator(replica.machine()::featureLevel),
                 watermarks,
                 healthCheck::notReadyReason,
@@ -302,6 +311,10 @@ final class MembershipServices {
 
     VoterAdmission membership() {
         return membership;
+    }
+
+    ClusterRebuilder rebuilder() {
+        return rebuilder;
     }
 
     FeatureLevelUpgrader level() {

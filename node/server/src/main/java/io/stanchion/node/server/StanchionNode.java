@@ -132,6 +132,7 @@ public final class StanchionNode implements AutoCloseable {
                 replica.raft(),
                 member.membership(),
                 member.quarantine(),
+                member.rebuilder(),
                 clients::notReadyReason,
                 clients::publishRefusal,
                 replica.machine()::isInstallOverdue,

@@ -11,7 +11,6 @@ import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -20,8 +19,9 @@ import picocli.CommandLine;
 class AutoConfigurationIT extends AutoConfigurationTestBase {
     @Test
     void shouldServeNoClientBeforeTheExpectedMembersHaveJoined() throws Exception {
-        b.start(THREE, a);
         a.start(FOUNDER);
+        awaitCluster(a);
+        b.start(THREE, a);
         await().until(b::state, state -> state.contains("3 member"));
         assertThat(b.isReady()).isFalse();
 
@@ -167,11 +167,8 @@ class AutoConfigurationIT extends AutoConfigurationTestBase {
 
     @Test
     void shouldKeepItsMessagesWhenThePeersAreDeletedAndAllRaftPortsChange() throws Exception {
-        String peers = nodes.stream()
-                .map(node -> node.name + "=" + node.address() + ":" + (node.ports.peer() + 1))
-                .collect(Collectors.joining("\", \"", "peers: [\"", "\"]"));
         for (Node node : nodes) {
-            node.start("node_id: " + node.name + ", " + peers);
+            node.startWithPeers("");
         }
         await().until(() -> nodes.stream().allMatch(Node::isReady));
         publish(a);

@@ -122,6 +122,14 @@ abstract class AutoConfigurationTestBase {
             launch();
         }
 
+        /** With all nodes in {@code peers}. Returns at once. */
+        void startWithPeers(String settings) throws IOException {
+            String peers = nodes.stream()
+                    .map(node -> node.name + "=" + node.address() + ":" + (node.ports.peer() + 1))
+                    .collect(Collectors.joining("\", \"", "peers: [\"", "\"]"));
+            start("node_id: " + name + ", " + peers + "\n" + settings);
+        }
+
         /** With the file of a clustered nats-server. Returns at once. */
         void startJetStream(String settings, String... routes) throws IOException {
             Files.writeString(file(), """

@@ -49,8 +49,8 @@ class JetStreamClusterIT {
 
     @Test
     void shouldServeWithAnyMajorityAndNeverBeStaleThroughAnyNode() throws Exception {
-        TestCluster cluster =
-                closing(TestCluster.unstarted(index -> "jetstream { allow_step_down: true }\n", 3, List.of()));
+        TestCluster cluster = closing(TestCluster.unstarted(
+                index -> "jetstream { allow_step_down: true }\n", 3, List.of("bootstrap_without: [c]")));
         List<TestNode> nodes = cluster.nodes();
         cluster.startTogether(nodes.subList(0, 2));
         cluster.awaitReady();

@@ -86,6 +86,16 @@ public final class ClusterCommand extends BaseCommand {
         return change(ChangeRequest.newBuilder().setTransfer(node), Duration.ZERO);
     }
 
+    @Command(
+            description = {
+                "Rebuilds the cluster from one node, after a majority has lost its data.",
+                "The other nodes must run with empty directories. Messages that only they had are lost."
+            },
+            mixinStandardHelpOptions = true)
+    int rebuild(@Parameters(paramLabel = "NAME", description = "The node that has data.") String node) {
+        return change(ChangeRequest.newBuilder().setRebuild(node), Duration.ZERO);
+    }
+
     private Member member(String text) {
         return GroupMember.parse(text)
                 .orElseThrow(

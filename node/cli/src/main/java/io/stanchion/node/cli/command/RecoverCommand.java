@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Recovers a node whose data is damaged or in doubt.",
             "First try to start all nodes: a cluster repairs itself if a majority is intact. Run these commands on the"
-                    + " machine of the node, as its user."
+                    + " machine of the node, as its user.",
+            "If a majority has lost its disks, see \"stanchion cluster rebuild\"."
         },
         mixinStandardHelpOptions = true)
 final class RecoverCommand extends BaseCommand {

@@ -3,6 +3,7 @@ package io.stanchion.node.cluster.discovery;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.NodeReport;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,21 @@ final class DiscoveredNodes {
         return recent(nowNanos).stream()
                 .filter(report -> report.getMembersCount() > 0)
                 .findFirst();
+    }
+
+    boolean hasEmptyNodeFor(Member member, long nowNanos) {
+        return recent(nowNanos).stream()
+                .filter(report -> report.getMembersCount() == 0 && !report.getEstablished())
+                .map(NodeReport::getSelf)
+                .anyMatch(node -> node.getNodeId().equals(member.getNodeId())
+                        || addressOf(node).equals(addressOf(member)));
+    }
+
+    Optional<String> rebuildAdvice(long nowNanos) {
+        return recent(nowNanos).stream()
+                .map(NodeReport::getRebuildAdvice)
+                .filter(advice -> !advice.isEmpty())
+                .min(Comparator.naturalOrder());
     }
 
     /** The nodes that lead a cluster. */

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +70,13 @@ public final class Discovery implements AutoCloseable {
      *
      * @param isConnected whether the mesh is connected to a node, given its ID
      * @param onMembers receives the members at their present addresses after each change
+     * @param rebuildAdvice what empty nodes should tell their operator; normally empty
      */
-    public record Links(AdminCalls calls, Predicate<String> isConnected, Consumer<List<GroupMember>> onMembers) {}
+    public record Links(
+            AdminCalls calls,
+            Predicate<String> isConnected,
+            Consumer<List<GroupMember>> onMembers,
+            Supplier<String> rebuildAdvice) {}
 
     /** @param configured the members in the configuration, this node included */
     public Discovery(
@@ -222,11 +228,12 @@ public final class Discovery implements AutoCloseable {
                         .toList())
                 .setKeyCheck(data.keyCheck())
                 .setAwaited(awaited())
+                .setRebuildAdvice(links.rebuildAdvice().get())
                 .build();
     }
 
     private String awaited() {
-        if (!settings.isUnanimous() || cluster.isChosen()) {
+        if (!isOn() || cluster.isChosen()) {
             return "";
         }
         long now = System.nanoTime();
@@ -301,8 +308,11 @@ public final class Discovery implements AutoCloseable {
             choose(leader.get());
             return "";
         } else if (data.stage() == Stage.JOINING) {
-            return "waiting for the leader of the cluster that this node has found; to found a new cluster instead,"
-                    + " stop the nodes of the old one, and move all data directories away";
+            return sightings
+                    .rebuildAdvice(now)
+                    .orElse(
+                            "waiting for the leader of the cluster that this node has found; to found a new cluster instead,"
+                                    + " stop the nodes of the old one, and move all data directories away");
         } else if (!isCandidate()) {
             return "looking for a cluster " + where() + "; one node needs -cluster_bootstrap, and all the same secret";
         }
@@ -314,7 +324,7 @@ public final class Discovery implements AutoCloseable {
             if (settings.nodesExpected() == 0 && nodesExpected() == 1) {
                 log.warn("this node serves clients alone; if a cluster with this ID exists and is down, it will lack"
                         + " their messages. Set -cluster_bootstrap_expect to the number of nodes to prevent that");
-            } else if (settings.nodesExpected() == 0 && settings.isUnanimous() && nodesExpected() == 2) {
+            } else if (settings.nodesExpected() == 0 && nodesExpected() == 2) {
                 log.warn(
                         "the routes lead to only two nodes; if a third one has data and is down, this is a second cluster."
                                 + " List all nodes in the routes, or set -cluster_bootstrap_expect to their number");
@@ -337,27 +347,19 @@ public final class Discovery implements AutoCloseable {
     private String obstacleToFounding(long nowNanos) {
         Optional<NodeReport> rival = sightings.candidateBefore(data.directoryId());
         List<NodeReport> met = sightings.recent(nowNanos);
-        int missing = nodesExpected() - 1 - met.size();
         AddressAnnouncer nats = announcements;
         String unmet = nats == null ? "" : nats.obstacleToFounding(met, nowNanos);
-        String dissent = settings.isUnanimous()
-                ? founding.obstacleToUnanimity(DiscoveredNodes.addressOf(self.toProto()), nowNanos)
-                : "";
+        String dissent = founding.obstacleToUnanimity(DiscoveredNodes.addressOf(self.toProto()), nowNanos);
         if (!dissent.isEmpty()) {
             return dissent;
         } else if (rival.isPresent()) {
             return "waiting for " + DiscoveredNodes.nameOf(rival.get()) + " to found the cluster"
-                    + (settings.isUnanimous() ? "" : ": it has -cluster_bootstrap too")
+                    + (settings.isJetStreamCluster() ? "" : ": it has -cluster_bootstrap too")
                     + "; if it is gone for good, restart this node";
         } else if (!hasWaited() || !dialer.hasTried(addresses())) {
             return "looking for a cluster " + where() + " before founding one";
-        } else if (!unmet.isEmpty()) {
-            return unmet;
-        } else if (missing > 0) {
-            return "waiting for " + missing + " more of the nodes " + where()
-                    + " before founding a cluster; to begin with fewer, set -cluster_bootstrap_expect";
         }
-        return "";
+        return unmet;
     }
 
     private boolean hasWaited() {
@@ -369,6 +371,16 @@ public final class Discovery implements AutoCloseable {
             return settings.seeds().stream().map(HostPort::toString).collect(Collectors.joining(", ", "at ", ""));
         }
         return announcements != null ? "on the NATS network" : "among the callers (this node has no routes or seeds)";
+    }
+
+    /** The listed nodes that need not answer before a cluster is founded, also with {@code peers}. */
+    public List<String> foundsWithout() {
+        return settings.foundsWithout();
+    }
+
+    /** Whether a node without data has recently reported with the node ID or the address of this member. */
+    public synchronized boolean hasEmptyNodeFor(GroupMember member) {
+        return sightings.hasEmptyNodeFor(member.toProto(), System.nanoTime());
     }
 
     /** How many members a new cluster needs before it serves clients. */

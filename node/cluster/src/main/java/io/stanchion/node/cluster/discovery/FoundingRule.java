@@ -4,6 +4,7 @@ import io.stanchion.node.config.DiscoveryConfig;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.proto.peer.Member;
 import io.stanchion.proto.peer.NodeReport;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,11 +13,11 @@ import java.util.function.Supplier;
 /**
  * Which nodes a new cluster needs. The caller synchronizes.
  *
- * <p>In the files of a JetStream cluster, no operator has chosen a founder or stated a size. A majority of the seeds is not safe there: when
- * three nodes grow to seven, the four new ones are a majority. So these nodes are <em>unanimous</em>: each reports what it still awaits, and
- * a founder must have met every node that any of them knows.
+ * <p>A majority of the listed nodes is not enough: two empty nodes cannot tell a first start from the loss of their disks while the third node
+ * is down. So founding is <em>unanimous</em>. With seeds, the lists may differ: each node reports what it still awaits, and a founder must
+ * have met every node that any of them knows.
  */
-final class FoundingRule {
+public final class FoundingRule {
     /** The smallest cluster that survives the loss of a disk. */
     private static final int REDUNDANT_SIZE = 3;
 
@@ -39,17 +40,34 @@ final class FoundingRule {
         this.sightings = sightings;
     }
 
+    /**
+     * The rule for peers and seeds alike. Returns words that complete "waiting for"; empty if a cluster may be founded.
+     *
+     * @param silent the listed nodes that have not answered
+     * @param foundsWithout the nodes that an operator knows to have no data
+     */
+    public static String awaitedOf(Collection<String> silent, List<String> foundsWithout) {
+        if (foundsWithout.containsAll(silent)) {
+            return "";
+        }
+        return String.join(", ", silent)
+                + ": a new cluster needs all listed nodes, because a silent one may have data. Start them with the"
+                + " same cluster name and secret, or found it with -cluster_bootstrap_without "
+                + String.join(",", silent);
+    }
+
     /** How many members a new cluster needs before it serves clients. */
     int nodesExpected(long nowNanos) {
         if (settings.nodesExpected() > 0) {
             return settings.nodesExpected();
         }
         long others = settings.seeds().stream()
+                .filter(seed -> !settings.foundsWithout().contains(seed.toString()))
                 .filter(seed -> dialer.answersAt(seed).stream()
                         .noneMatch(answer -> answer.getDirectoryId().equals(directoryId.get())))
                 .count();
-        if (!settings.isUnanimous()) {
-            return (int) (others + 1) / 2 + 1;
+        if (others == 0 && !settings.isJetStreamCluster()) {
+            return 1;
         }
         // Seeds are not counted, because several may be names of one node.
         hasMetTwoOthers |= sightings.recent(nowNanos).size() >= 2;
@@ -59,11 +77,13 @@ final class FoundingRule {
 
     /** What this node needs before any node may found a cluster; empty if nothing. Completes "waiting for". */
     String awaited(long nowNanos) {
-        for (HostPort seed : settings.seeds()) {
-            if (!dialer.hasAnswered(seed)) {
-                return "the route " + seed + ": a new cluster needs all of its nodes. Start that node with routes, and"
-                        + " with the same cluster name and secret, or remove the route";
-            }
+        List<String> silentSeeds = settings.seeds().stream()
+                .filter(seed -> !dialer.hasAnswered(seed))
+                .map(HostPort::toString)
+                .toList();
+        String awaitedSeeds = awaitedOf(silentSeeds, settings.foundsWithout());
+        if (!awaitedSeeds.isEmpty()) {
+            return "the route " + awaitedSeeds;
         }
         List<NodeReport> met = sightings.recent(nowNanos);
         int missing = nodesExpected(nowNanos) - 1 - met.size();

@@ -12,16 +12,27 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** This is node 1. The last digit of a port says which node answers there; nobody answers at port 9. */
 class FoundingRuleTest {
     private static final HostPort SELF = new HostPort("127.0.0.1", 1);
 
     private final DiscoveredNodes sightings = new DiscoveredNodes();
+    private boolean isJetStreamCluster = true;
+    private List<String> foundsWithout = List.of();
 
-    @Test
-    void shouldNeedAllSeedsAndNotOnlyAMajority() {
-        assertThat(withSeeds(1, 2, 3, 4, 9).obstacleToUnanimity(SELF, 0)).contains("the route 127.0.0.1:9");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNeedAllSeedsButThoseThatAnOperatorNames(boolean isJetStreamCluster) {
+        this.isJetStreamCluster = isJetStreamCluster;
+        assertThat(withSeeds(1, 2, 9).obstacleToUnanimity(SELF, 0))
+                .contains("the route 127.0.0.1:9")
+                .endsWith("-cluster_bootstrap_without 127.0.0.1:9");
+
+        foundsWithout = List.of("127.0.0.1:9");
+        assertThat(withSeeds(1, 2, 9).obstacleToUnanimity(SELF, 0)).isEmpty();
     }
 
     @Test
@@ -75,7 +86,11 @@ class FoundingRuleTest {
                 .flatMap(seed -> dialer.answersAt(seed).stream())
                 .filter(answer -> !answer.getDirectoryId().equals("1"))
                 .forEach(answer -> sightings.add(answer, 0));
-        return new FoundingRule(new DiscoveryConfig(true, seeds, true, true, 0, 0), () -> "1", dialer, sightings);
+        return new FoundingRule(
+                new DiscoveryConfig(true, seeds, true, isJetStreamCluster, foundsWithout, 0, 0),
+                () -> "1",
+                dialer,
+                sightings);
     }
 
     private static NodeReport answerAt(int port) throws IOException {

@@ -27,8 +27,14 @@ final class ClusterSettings {
             "bootstrap_expect",
             ValueTypes.count(0, 99),
             0,
-            "members before a new cluster serves clients; 0 for a majority of the routes",
+            "members before a new cluster serves clients; 0 to follow the routes",
             "cluster_bootstrap_expect");
+    static final Setting<List<String>> BOOTSTRAP_WITHOUT = cluster(
+            "bootstrap_without",
+            new StringListType("a list like [\"c\"] or [\"10.0.0.3:6222\"]"),
+            List.of(),
+            "peers or routes that need not answer before a new cluster is founded",
+            "cluster_bootstrap_without");
     static final Setting<Duration> BOOTSTRAP_WAIT = cluster(
             "bootstrap_wait",
             ValueTypes.duration(Duration.ZERO),
@@ -107,6 +113,7 @@ final class ClusterSettings {
             PEERS,
             BOOTSTRAP,
             BOOTSTRAP_EXPECT,
+            BOOTSTRAP_WITHOUT,
             BOOTSTRAP_WAIT,
             SEEDS,
             PEER_PORT,

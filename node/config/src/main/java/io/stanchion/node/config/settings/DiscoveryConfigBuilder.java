@@ -154,6 +154,7 @@ public final class DiscoveryConfigBuilder {
                 block.seeds(),
                 values.get(ClusterSettings.BOOTSTRAP),
                 JetStreamClusterSettings.areOn(values),
+                values.get(ClusterSettings.BOOTSTRAP_WITHOUT),
                 values.get(ClusterSettings.BOOTSTRAP_EXPECT),
                 values.get(ClusterSettings.BOOTSTRAP_WAIT).toMillis());
     }

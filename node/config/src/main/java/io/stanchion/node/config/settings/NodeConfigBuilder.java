@@ -275,7 +275,10 @@ final class NodeConfigBuilder {
                 .map(Member::host)
                 .findFirst()
                 .orElse(LOOPBACK);
-        return cluster(List.copyOf(members), listen.isEmpty() ? ownHost : listen, DiscoveryConfig.OFF);
+        return cluster(
+                List.copyOf(members),
+                listen.isEmpty() ? ownHost : listen,
+                DiscoveryConfig.off(values.get(ClusterSettings.BOOTSTRAP_WITHOUT)));
     }
 
     private ClusterConfig cluster(List<Member> members, String listenHost, DiscoveryConfig discovery) {

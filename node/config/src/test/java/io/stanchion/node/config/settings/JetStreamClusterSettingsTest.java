@@ -62,7 +62,7 @@ class JetStreamClusterSettingsTest {
         NodeConfig config = file.load(text, "-cluster_advertise", "pod");
 
         assertThat(config.cluster().self()).isEqualTo(new ClusterConfig.Member("bus-1", "pod", 6222, 16222));
-        assertThat(config.cluster().discovery().isUnanimous()).isTrue();
+        assertThat(config.cluster().discovery().isJetStreamCluster()).isTrue();
         assertThat(config.cluster().advertisesPeers()).isFalse();
         assertThat(config.streaming().clusterId()).isEqualTo("bus");
         assertThat(config.report().warnings()).isEmpty();

@@ -139,7 +139,7 @@ class NatsServerClusterFilesTest {
     private void assertCluster(String text, String... flags) throws Exception {
         assertThat(file().problems(text, flags)).isEmpty();
         NodeConfig config = file().load(text, flags);
-        assertThat(config.cluster().discovery().isUnanimous()).isTrue();
+        assertThat(config.cluster().discovery().isJetStreamCluster()).isTrue();
         assertThat(config.streaming().servesLinks()).isFalse();
     }
 
