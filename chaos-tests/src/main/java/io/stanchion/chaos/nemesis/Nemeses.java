@@ -47,6 +47,7 @@ public final class Nemeses {
         families.put("data of another node", List.of(new ForeignDirectory()));
         families.put("membership changes", MembershipChange.variants());
         families.put("lossy networks", LossyNetwork.variants());
+        families.put("failover on slow nodes", Overload.variants());
         families.put("reconnecting crowd", List.of(new ReconnectStorm()));
         families.put("full garbage collections", GcPause.variants());
         families.put("tiered storage", TieredStorageFault.variants());

@@ -47,14 +47,19 @@ final class Pause {
         long end = System.nanoTime() + random.nextLong(3_000, 10_000) * 1_000_000;
         faults.record(Targets.names(chosen) + " runs " + share + " of every " + SLICE_MILLIS + " ms");
         while (System.nanoTime() - end < 0) {
-            try {
-                chosen.forEach(NodeProcess::pause);
-                FaultDuration.millis(SLICE_MILLIS - share);
-            } finally {
-                chosen.forEach(NodeProcess::resume);
-            }
-            FaultDuration.millis(share);
+            throttleOnce(chosen, SLICE_MILLIS - share, share);
         }
         faults.record(Targets.names(chosen) + " has its full CPU time again");
+    }
+
+    static void throttleOnce(List<NodeProcess> nodes, long throttledMillis, long runningMillis)
+            throws InterruptedException {
+        try {
+            nodes.forEach(NodeProcess::pause);
+            FaultDuration.millis(throttledMillis);
+        } finally {
+            nodes.forEach(NodeProcess::resume);
+        }
+        FaultDuration.millis(runningMillis);
     }
 }

@@ -40,6 +40,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
     private final RaftPeerClient link;
     private final LogReader reader;
     private final LeaseConfirmations confirmations;
+    private final ElectionBackoff backoff;
 
     /** Any thread. */
     private final AtomicLong nextCallId = new AtomicLong();
@@ -65,11 +66,13 @@ final class NettyLogAppender extends CorrectedLogAppender {
             FollowerInfo follower,
             RaftPeerClient link,
             LogReader reader,
-            LeaseConfirmations confirmations) {
+            LeaseConfirmations confirmations,
+            ElectionBackoff backoff) {
         super(server, leader, follower);
         this.link = link;
         this.reader = reader;
         this.confirmations = confirmations;
+        this.backoff = backoff;
     }
 
     // What Ratis calls, on any thread
@@ -106,6 +109,21 @@ final class NettyLogAppender extends CorrectedLogAppender {
         } catch (RejectedExecutionException e) {
             log.debug("{} ends, because this server is stopping", this);
         }
+    }
+
+    /**
+     * Counts from the send time of the last answered request. Ratis counts from the reply, so it sends nothing while replies arrive. With a round
+     * trip of 800 ms, the follower would then hear nothing for 950 ms.
+     */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        long interval = backoff.heartbeatMillis();
+        long untilDue =
+                interval - getFollower().getLastRespondedAppendEntriesSendTime().elapsedTimeMs();
+        long untilAllowed =
+                interval / 2 - getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
+        return Math.min(
+                Math.max(untilDue, untilAllowed), super.getHeartbeatWaitTimeMs()); // Ratis may demand one at once
     }
 
     @Override
@@ -237,7 +255,12 @@ final class NettyLogAppender extends CorrectedLogAppender {
         getFollower().updateLastRpcSendTime(count == 0);
         Listener<AppendEntriesReplyProto> listener = (reply, failure) -> onAppendReply(sent, reply, failure);
         if (isUrgent) {
-            link.sendUrgently(RaftCallType.APPEND_ENTRIES, request, listener);
+            link.sendUrgently(RaftCallType.APPEND_ENTRIES, request, (reply, failure) -> {
+                if (reply != null) {
+                    backoff.onDelay("the reply to a heartbeat", sent.time().elapsedTimeMs());
+                }
+                listener.accept(reply, failure);
+            });
         } else {
             link.send(RaftCallType.APPEND_ENTRIES, request, listener);
         }

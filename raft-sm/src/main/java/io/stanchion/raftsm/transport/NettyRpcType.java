@@ -49,6 +49,11 @@ public final class NettyRpcType implements RpcType {
         return ((RaftRpc) server.getServerRpc()).submit(request);
     }
 
+    /** By how much the election timeouts of this server are multiplied at present; see {@link ElectionBackoff}. */
+    public static int electionBackoff(RaftServer server) {
+        return ((RaftRpc) server.getServerRpc()).backoff().factor();
+    }
+
     /** A leader sends its commit index to the followers without the usual delay. */
     public static void announceCommit(RaftServer server) {
         ((RaftRpc) server.getServerRpc()).announceCommit();
@@ -97,7 +102,8 @@ public final class NettyRpcType implements RpcType {
                     follower,
                     rpc.link(follower.getPeer()),
                     rpc.newReader(server.getRaftLog()),
-                    rpc.confirmations());
+                    rpc.confirmations(),
+                    rpc.backoff());
             rpc.register(appender);
             return appender;
         }

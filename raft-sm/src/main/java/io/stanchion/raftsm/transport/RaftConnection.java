@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +45,9 @@ final class RaftConnection {
     private @Nullable InetSocketAddress connectedTo;
     private long lastCallId;
     private long receivedNanos;
+
+    /** Whether the handshakes of TCP and TLS are complete. They have their own timeouts. */
+    private boolean isEstablished;
 
     /**
      * Receives the outcome of {@link #call}, on the event loop: the reply, or null and the reason.
@@ -117,7 +121,7 @@ final class RaftConnection {
     /** How long the other side has owed a reply without sending anything, in nanoseconds. */
     long silentNanos() {
         assert loop.inEventLoop();
-        if (pending.isEmpty()) {
+        if (pending.isEmpty() || !isEstablished) {
             return 0;
         }
         long oldest = pending.values().iterator().next().sentNanos();
@@ -145,9 +149,16 @@ final class RaftConnection {
         ChannelFuture connecting = bootstrap.connect(connectedTo);
         Channel opening = connecting.channel();
         channel = opening;
+        isEstablished = false;
         connecting.addListener(done -> {
             if (done.isSuccess()) {
                 opening.pipeline().addLast(new Replies());
+                SslHandler tls = opening.pipeline().get(SslHandler.class);
+                if (tls == null) {
+                    onEstablished();
+                } else {
+                    tls.handshakeFuture().addListener(handshake -> onEstablished());
+                }
                 unsent.forEach(frame -> opening.write(frame, opening.voidPromise()));
                 unsent.clear();
                 opening.flush();
@@ -156,6 +167,11 @@ final class RaftConnection {
         // Never within call(): a listener may make the next call at once.
         opening.closeFuture().addListener(closed -> loop.execute(() -> onClosed(connecting)));
         return opening;
+    }
+
+    private void onEstablished() {
+        isEstablished = true;
+        receivedNanos = System.nanoTime();
     }
 
     private void onClosed(ChannelFuture connecting) {

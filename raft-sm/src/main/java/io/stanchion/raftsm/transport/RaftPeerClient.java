@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
@@ -45,6 +46,7 @@ final class RaftPeerClient {
     private final RaftConnection urgent;
     private final RaftConnection entries;
     private final BooleanSupplier isMember;
+    private final LongSupplier electionMillisMax;
     private int polls;
 
     /**
@@ -53,6 +55,7 @@ final class RaftPeerClient {
      * @param urgentLoop for heartbeats and votes
      * @param logLoop for entries
      * @param isMember whether the other server still belongs to the group; idle connections to former members end
+     * @param electionMillisMax the longest election timeout at present. A connection may be silent for at least that long
      */
     RaftPeerClient(
             String name,
@@ -60,9 +63,11 @@ final class RaftPeerClient {
             Bootstrap bootstrap,
             EventLoop urgentLoop,
             EventLoop logLoop,
-            BooleanSupplier isMember) {
+            BooleanSupplier isMember,
+            LongSupplier electionMillisMax) {
         this.name = name;
         this.isMember = isMember;
+        this.electionMillisMax = electionMillisMax;
         this.urgent = new RaftConnection(bootstrap, urgentLoop, address, opening -> {});
         this.entries = new RaftConnection(
                 bootstrap, logLoop, address, opening -> callIdly(opening, RaftCallType.OPEN_LOG_CONNECTION));
@@ -127,7 +132,8 @@ final class RaftPeerClient {
     }
 
     private void poll() {
-        boolean isSilent = urgent.silentNanos() > SILENT_NANOS_MAX;
+        long electionNanos = TimeUnit.MILLISECONDS.toNanos(electionMillisMax.getAsLong());
+        boolean isSilent = urgent.silentNanos() > Math.max(SILENT_NANOS_MAX, electionNanos);
         boolean isPingDue = ++polls % POLLS_BETWEEN_PINGS == 0 && isMember.getAsBoolean();
         maintain(urgent, isSilent, isPingDue);
         loop().execute(() -> maintain(

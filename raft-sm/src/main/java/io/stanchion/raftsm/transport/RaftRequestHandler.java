@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.Timestamp;
 
 /** Passes the requests of all connections to the server, and those of a leader through {@link FollowerSafetyGuard}. Thread-safe. */
 final class RaftRequestHandler {
@@ -30,9 +31,15 @@ final class RaftRequestHandler {
     private final RaftClientAsynchronousProtocol writes;
     private final ApplyBackpressure backlog;
     private final FollowerSafetyGuard follower;
+    private final ElectionMonitor elections;
 
     RaftRequestHandler(
-            RaftServer server, RequestGuard guard, RaftClientAsynchronousProtocol writes, LimitCounters limitCounters) {
+            RaftServer server,
+            RequestGuard guard,
+            RaftClientAsynchronousProtocol writes,
+            ElectionMonitor elections,
+            LimitCounters limitCounters) {
+        this.elections = elections;
         this.backlog = new ApplyBackpressure(UNAPPLIED_BYTES_MAX, limitCounters);
         this.server = server;
         this.guard = guard;
@@ -67,12 +74,16 @@ final class RaftRequestHandler {
 
     RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         guard.beforeVote(request);
-        return server.requestVote(request);
+        Timestamp began = Timestamp.currentTime();
+        RequestVoteReplyProto reply = server.requestVote(request);
+        elections.onVoted(reply, began.elapsedTimeMs());
+        return reply;
     }
 
     /** May block while the queue of the log is full. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         RaftServer.Division division = divisionOf(request.getServerRequest());
+        elections.onAppend(request.getLeaderTerm());
         guard.beforeAppend(division, request);
         return follower.append(division, request).thenCompose(reply -> {
             updateBacklog(division);

@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.stanchion.raftsm.correction.LogReader;
+import io.stanchion.raftsm.correction.OrderedVoteFile;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
 import io.stanchion.thread.Threads;
@@ -56,15 +57,19 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /** The port of a Raft server, and its links to the other servers. Thread-safe. */
 final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
-    private static final long REPLY_SECONDS_MAX = 3;
-    private static final int CONNECT_MILLIS_MAX = 1_000;
-    private static final int HANDSHAKE_MILLIS_MAX = 2_000;
+    /** Or the longest election timeout, if that is longer. */
+    private static final long REPLY_MILLIS_MAX = 3_000;
+
+    /** The kernel repeats its attempt after one second, and then at growing intervals. */
+    private static final int CONNECT_MILLIS_MAX = 2_000;
+
+    /** The first handshake of a process needs seconds if CPU time is short. */
+    private static final int HANDSHAKE_MILLIS_MAX = 10_000;
 
     /** How long the TLS close_notify may delay closing a stuck connection. */
     private static final int CLOSE_MILLIS_MAX = 100;
@@ -103,6 +108,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     private final Bootstrap connections;
     private final BatchMerger merger;
+    private final ElectionMonitor elections;
     private final RaftRequestHandler raftRequestHandler;
     private final Map<RaftPeerId, RaftPeerClient> links = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, NettyLogAppender> appenders = new ConcurrentHashMap<>();
@@ -117,13 +123,14 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         this.type = type;
         this.server = server;
         this.settings = settings;
+        this.elections = new ElectionMonitor(server.getProperties());
         Sockets sockets = settings.sockets();
         this.accepting = newLoop("raft-accept", sockets);
         this.urgent = new BalancedEventLoopGroup("raft-urgent", THREADS_MAX, sockets.handlers());
         this.entries = newLoop("raft-log", sockets);
         this.merger = new BatchMerger(this::append, System::nanoTime, this::scheduleMergeCheck);
         this.raftRequestHandler =
-                new RaftRequestHandler(server, settings.guard(), merger::submit, settings.limitCounters());
+                new RaftRequestHandler(server, settings.guard(), merger::submit, elections, settings.limitCounters());
         disk.allowCoreThreadTimeOut(true);
         this.connections = new Bootstrap()
                 .group(entries)
@@ -142,6 +149,10 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     public void start() throws IOException {
         if (settings.port() == TransportSettings.NO_PORT) {
             return;
+        }
+        for (RaftGroupId group : server.getGroupIds()) {
+            OrderedVoteFile.install(server.getDivision(group));
+            elections.start(server.getDivision(group), entries);
         }
         try {
             listener = new ServerBootstrap()
@@ -190,6 +201,10 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         return links.computeIfAbsent(peer.getId(), id -> open(peer));
     }
 
+    ElectionBackoff backoff() {
+        return elections.backoff();
+    }
+
     LeaseConfirmations confirmations() {
         return confirmations;
     }
@@ -211,7 +226,13 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         Supplier<InetSocketAddress> address = () -> addressOf(settings.locator().apply(peer));
         Bootstrap toPeer = connections.clone().handler(new Outgoing(address));
         return new RaftPeerClient(
-                peer.getId().toString(), address, toPeer, urgent.next(), entries.next(), () -> isMember(peer.getId()));
+                peer.getId().toString(),
+                address,
+                toPeer,
+                urgent.next(),
+                entries.next(),
+                () -> isMember(peer.getId()),
+                backoff()::maxMillis);
     }
 
     private static InetSocketAddress addressOf(RaftPeer peer) {
@@ -270,13 +291,19 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         settings.guard().beforeVote(request);
-        return ask(RaftCallType.REQUEST_VOTE, request.getServerRequest().getReplyId(), request);
+        elections.onVoteRequested(request);
+        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        Timestamp sent = Timestamp.currentTime();
+        CompletableFuture<RequestVoteReplyProto> answer = linkTo(voter).request(RaftCallType.REQUEST_VOTE, request);
+        var unused = answer.thenAccept(reply -> elections.onVoteReply(request, reply, sent.elapsedTimeMs()));
+        return await(voter, answer);
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return ask(RaftCallType.START_ELECTION, request.getServerRequest().getReplyId(), request);
+        RaftPeerId transferee = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        return await(transferee, linkTo(transferee).request(RaftCallType.START_ELECTION, request));
     }
 
     @Override
@@ -290,18 +317,17 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
                 .request(RaftCallType.READ_INDEX, request);
     }
 
-    private <Q extends MessageLite, A extends MessageLite> A ask(RaftCallType<Q, A> call, ByteString peer, Q request)
-            throws IOException {
-        RaftPeerId id = RaftPeerId.valueOf(peer);
+    private <A> A await(RaftPeerId id, CompletableFuture<A> answer) throws IOException {
+        long millis = Math.max(REPLY_MILLIS_MAX, backoff().maxMillis());
         try {
-            return linkTo(id).request(call, request).get(REPLY_SECONDS_MAX, TimeUnit.SECONDS);
+            return answer.get(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + id);
         } catch (ExecutionException e) {
             throw new IOException(id + " did not answer: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new IOException(id + " did not answer within " + REPLY_SECONDS_MAX + " s", e);
+            throw new IOException(id + " did not answer within " + millis + " ms", e);
         }
     }
 

@@ -57,7 +57,8 @@ class RaftPeerClientTest {
                 bootstrap,
                 loops.next(),
                 loops.next(),
-                () -> true);
+                () -> true,
+                () -> 600);
     }
 
     @AfterEach

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -58,6 +59,7 @@ class RaftRequestHandlerTest {
             }),
             RequestGuard.NONE,
             write -> new CompletableFuture<>(),
+            new ElectionMonitor(new RaftProperties()),
             new LimitCounters());
 
     private static <T> T played(Class<T> type, InvocationHandler part) {

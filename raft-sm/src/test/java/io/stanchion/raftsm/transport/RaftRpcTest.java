@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -33,7 +34,7 @@ class RaftRpcTest {
     private final RaftServer ratis = (RaftServer) Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),
             new Class<?>[] {RaftServer.class},
-            (self, method, arguments) -> List.of());
+            (self, method, arguments) -> method.getName().equals("getProperties") ? new RaftProperties() : List.of());
 
     /** A node that lost its data starts again in the same process, so the kernel does not close what the node has left open. */
     @Test

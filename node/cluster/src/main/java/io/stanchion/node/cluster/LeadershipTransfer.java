@@ -161,7 +161,7 @@ final class LeadershipTransfer {
                         origin.group(),
                         origin.callId(),
                         transferee,
-                        TRANSFER_MILLIS))));
+                        transferMillis()))));
         node.onLeadershipTransferred();
         log.info("transferred leadership to={} millis={}", transferee, (System.nanoTime() - began) / 1_000_000);
     }
@@ -179,7 +179,7 @@ final class LeadershipTransfer {
                 RatisAdminClient.await(reply, POLL_MILLIS, "node " + nodeId + " did not become leader in time");
                 return;
             } catch (IOException e) {
-                if (!(e.getCause() instanceof TimeoutException) || waited > TRANSFER_MILLIS + 500) {
+                if (!(e.getCause() instanceof TimeoutException) || waited > transferMillis() + 500) {
                     throw e;
                 }
             }
@@ -187,6 +187,11 @@ final class LeadershipTransfer {
                 throw new IOException("node " + nodeId + " is also stopping");
             }
         }
+    }
+
+    /** A transfer includes an election. */
+    private long transferMillis() {
+        return TRANSFER_MILLIS + (node.electionBackoff() > 1 ? node.electionMillisMax() : 0);
     }
 
     private @Nullable RaftPeerId transferee(RaftServer.Division running, Predicate<String> isEligible)

@@ -42,8 +42,10 @@ final class SlowLeaderDetector {
     /**
      * Compares this leader with its followers. A returned decision counts as carried out: the next one comes a minute later at the
      * earliest.
+     *
+     * @param electionBackoff multiplies the polls that a decision needs: if all nodes are overloaded, each is the slowest for a while
      */
-    Optional<Decision> poll(long nowNanos, NodeStats own, List<Candidate> followers) {
+    Optional<Decision> poll(long nowNanos, NodeStats own, List<Candidate> followers, int electionBackoff) {
         List<Candidate> faster = followers.stream()
                 .filter(follower -> follower.isEligible() && !follower.stats().lagging())
                 .filter(follower -> !reason(own, follower).isEmpty())
@@ -58,7 +60,7 @@ final class SlowLeaderDetector {
         }
         slowPolls++;
         boolean isTooSoon = hasTransferred && nowNanos - transferredNanos < TRANSFER_INTERVAL_NANOS;
-        if (slowPolls < POLLS_MIN || isTooSoon) {
+        if (slowPolls < POLLS_MIN * electionBackoff || isTooSoon) {
             return Optional.empty();
         }
         hasTransferred = true;

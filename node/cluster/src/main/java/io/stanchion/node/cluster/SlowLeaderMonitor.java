@@ -69,7 +69,7 @@ public final class SlowLeaderMonitor implements AutoCloseable {
                 return;
             }
             Optional<SlowLeaderDetector.Decision> verdict =
-                    slowLeaderDetector.poll(System.nanoTime(), own, group.followers());
+                    slowLeaderDetector.poll(System.nanoTime(), own, group.followers(), raft.electionBackoff());
             if (verdict.isPresent()) {
                 log.warn(
                         "STREAM: this leader is slow and transfers its leadership: {}",

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.stanchion.proto.admin.AdminReply;
 import io.stanchion.proto.admin.AdminRequest;
 import io.stanchion.proto.peer.AppendRequest;
@@ -20,20 +21,30 @@ import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 
 /** Requests to other nodes, apart from the mesh. Thread-safe. */
 public final class PeerCalls implements CheckpointSource {
-    private static final long PEER_STATE_TIMEOUT_MILLIS = 1_000;
+    private static final long PEER_STATE_MILLIS_MIN = 1_000;
+    private static final long PEER_STATE_MILLIS_MAX = 10_000;
     private static final long CHANGE_SECONDS = 300;
     private static final long OPERATE_SECONDS = 10;
     private static final long APPEND_SECONDS = 10;
 
     private final LocalIdentity self;
     private final PeerChannels channels;
+
+    /** By node ID: how long the last {@link #peerState} took, if it was answered. */
+    private final Map<String, Long> replyMillis = new ConcurrentHashMap<>();
 
     public PeerCalls(LocalIdentity self, PeerChannels channels) {
         this.self = self;
@@ -59,7 +70,10 @@ public final class PeerCalls implements CheckpointSource {
         }
     }
 
-    /** Asks a node what it knows about the cluster and about this node. Blocks for a second at most. */
+    /**
+     * Asks a node what it knows about the cluster and about this node. Blocks for a second at most, so that a frozen node does not hold up the
+     * caller. A node whose last reply came late gets three times as long as that reply took, up to ten seconds.
+     */
     public PeerStateReply peerState(String nodeId, String directoryId) throws IOException {
         return peerState(nodeId, peerStateRequest(directoryId).build());
     }
@@ -79,11 +93,10 @@ public final class PeerCalls implements CheckpointSource {
 
     private PeerStateReply peerState(String nodeId, PeerStateRequest request) throws IOException {
         ManagedChannel channel = channel(nodeId);
+        long waitMillis = Math.max(PEER_STATE_MILLIS_MIN, 3 * replyMillis.getOrDefault(nodeId, 0L));
         try {
             channel.resetConnectBackoff();
-            PeerStateReply reply = PeerGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(PEER_STATE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    .peerState(request);
+            PeerStateReply reply = timedPeerState(nodeId, channel, request).get(waitMillis, TimeUnit.MILLISECONDS);
             if (!reply.getNodeId().isEmpty() && !reply.getNodeId().equals(nodeId)) {
                 throw new IOException("node " + reply.getNodeId() + " answers at the address of node " + nodeId);
             }
@@ -92,9 +105,41 @@ public final class PeerCalls implements CheckpointSource {
                 throw new IOException(objection);
             }
             return reply;
-        } catch (StatusRuntimeException e) {
-            throw failed(nodeId, e);
+        } catch (ExecutionException e) {
+            throw failed(nodeId, Status.fromThrowable(e).asRuntimeException());
+        } catch (TimeoutException e) {
+            throw new IOException("node " + nodeId + " did not answer within " + waitMillis + " ms", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for node " + nodeId);
         }
+    }
+
+    /** The call continues when its caller stops waiting, because only a late reply tells a slow node from a frozen one. */
+    private CompletableFuture<PeerStateReply> timedPeerState(
+            String nodeId, ManagedChannel channel, PeerStateRequest request) {
+        long began = System.nanoTime();
+        CompletableFuture<PeerStateReply> answer = new CompletableFuture<>();
+        StreamObserver<PeerStateReply> observer = new StreamObserver<>() {
+            @Override
+            public void onNext(PeerStateReply reply) {
+                replyMillis.put(nodeId, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+                answer.complete(reply);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                replyMillis.remove(nodeId);
+                answer.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+        PeerGrpc.newStub(channel)
+                .withDeadlineAfter(PEER_STATE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .peerState(request, observer);
+        return answer;
     }
 
     /** Asks the leader to remove this node from the Raft group. Blocks until that is done. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerChannels implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
     private static final int FLOW_CONTROL_WINDOW = 4 << 20;
-    private static final int CONNECT_MILLIS_MAX = 1_500;
+    private static final int CONNECT_MILLIS_MAX = 2_000;
 
     /** An event loop exits after this idle time after the connection was closed. */
     private static final long QUIET_MILLIS = 200;

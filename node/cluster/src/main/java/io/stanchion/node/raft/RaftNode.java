@@ -465,7 +465,18 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
 
     /** A follower that has not answered for longer counts as silent. An idle leader sends two heartbeats per minimum election timeout. */
     public long silentMillis() {
-        return Math.max(SILENT_MILLIS, settings.elections().maxMillis());
+        return Math.max(SILENT_MILLIS, electionMillisMax());
+    }
+
+    /** By how much the configured election timeouts are multiplied, because elections have repeated; normally 1. Leases do not grow with it. */
+    public int electionBackoff() {
+        RaftServer present = server;
+        return present == null ? 1 : NettyRpcType.electionBackoff(present);
+    }
+
+    /** The longest election timeout at present. */
+    public long electionMillisMax() {
+        return settings.elections().maxMillis() * electionBackoff();
     }
 
     public NodeStats statsOf(String nodeId) {

@@ -83,7 +83,7 @@ class SlowLeaderDetectorTest {
         for (int i = 0; i < SlowLeaderDetector.POLLS_MIN; i++) {
             assertThat(verdict).isEmpty();
             now += SECOND;
-            verdict = slowLeaderDetector.poll(now, syncing(syncs.sampleMicros()), followers);
+            verdict = slowLeaderDetector.poll(now, syncing(syncs.sampleMicros()), followers, 1);
         }
         assertThat(verdict).hasValueSatisfying(given -> {
             assertThat(given.transferee()).isEqualTo("b");
@@ -121,6 +121,16 @@ class SlowLeaderDetectorTest {
         assertThat(look(syncing(SLOW), followers)).isPresent();
     }
 
+    @Test
+    void shouldWatchForLongerWhileElectionsBackOff() {
+        List<Candidate> followers = List.of(follower("b", 1_000, FAST));
+        for (int i = 1; i < 4 * SlowLeaderDetector.POLLS_MIN; i++) {
+            assertThat(slowLeaderDetector.poll(now, syncing(SLOW), followers, 4))
+                    .isEmpty();
+        }
+        assertThat(slowLeaderDetector.poll(now, syncing(SLOW), followers, 4)).isPresent();
+    }
+
     private void assertNeverYields(NodeStats own, List<Candidate> followers) {
         for (int i = 0; i < 100; i++) {
             assertThat(look(own, followers)).isEmpty();
@@ -129,7 +139,7 @@ class SlowLeaderDetectorTest {
 
     private Optional<SlowLeaderDetector.Decision> look(NodeStats own, List<Candidate> followers) {
         now += SECOND;
-        return slowLeaderDetector.poll(now, own, followers);
+        return slowLeaderDetector.poll(now, own, followers, 1);
     }
 
     private static NodeStats syncing(long micros) {

@@ -2,6 +2,7 @@ package io.stanchion.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.net.ClientAddresses;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,16 @@ class PeerServerIT {
         assertThat(reply.getRefusal())
                 .startsWith("this node has failed to do it")
                 .endsWith("not in this test");
+    }
+
+    @Test
+    void shouldWaitLongerForANodeThatAnswersLate() {
+        service.beforePeerState = () -> new CompletableFuture<String>()
+                .completeOnTimeout("", 1_100, TimeUnit.MILLISECONDS)
+                .join();
+
+        await().ignoreException(IOException.class)
+                .until(() -> calls.peerState("leader", "directory").getKnown());
     }
 
     @Test

@@ -21,6 +21,7 @@ public final class ScriptedPeerService implements PeerService {
     volatile CheckpointSender.Source checkpoints = () -> {
         throw new UnsupportedOperationException();
     };
+    volatile Runnable beforePeerState = () -> {};
     public volatile String leader = "";
     public volatile String readmissionError = "";
 
@@ -41,6 +42,7 @@ public final class ScriptedPeerService implements PeerService {
 
     @Override
     public PeerStateReply peerState(String nodeId, String directoryId) {
+        beforePeerState.run();
         return PeerStateReply.newBuilder()
                 .setKnown(nodeId.equals("known"))
                 .setDirectoryId("directory ID of " + nodeId + " is " + directoryId)

@@ -70,6 +70,10 @@ final class MetricsPage {
                 "stanchion_raft_hand_overs",
                 "Times that this node gave its leadership away",
                 node::leadershipTransfers);
+        gauge(
+                "stanchion_raft_election_backoff",
+                "Factor of the election timeouts; above 1 after elections have repeated on slow nodes",
+                node::electionBackoff);
         gauge("stanchion_raft_log_bytes", "Size of the Raft log on disk", node::raftLogBytes);
         gauge(
                 "stanchion_backup_timestamp_seconds",

@@ -89,6 +89,9 @@ public interface NodeView {
     /** How often this node has transferred its leadership. */
     long leadershipTransfers();
 
+    /** By how much the configured election timeouts are multiplied at present. */
+    int electionBackoff();
+
     /** Size of the Raft log on disk. */
     long raftLogBytes();
 

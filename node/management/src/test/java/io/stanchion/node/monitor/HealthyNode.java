@@ -160,6 +160,11 @@ class HealthyNode implements NodeView {
     }
 
     @Override
+    public int electionBackoff() {
+        return 1;
+    }
+
+    @Override
     public long leadershipTransfers() {
         return 0;
     }

@@ -114,6 +114,7 @@ class MonitorEndpointsTest {
                 .contains(
                         "stanchion_raft_leader_changes_total 3.0",
                         "stanchion_raft_hand_overs_total 2.0",
+                        "stanchion_raft_election_backoff 4.0",
                         "stanchion_raft_log_bytes 4096.0",
                         "stanchion_disk_free_bytes 1.073741824E9",
                         "stanchion_streaming_redelivered_messages_total 0.0",

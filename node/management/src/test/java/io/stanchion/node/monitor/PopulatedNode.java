@@ -148,6 +148,11 @@ public final class PopulatedNode implements NodeView {
     }
 
     @Override
+    public int electionBackoff() {
+        return 4;
+    }
+
+    @Override
     public long leadershipTransfers() {
         return 2;
     }

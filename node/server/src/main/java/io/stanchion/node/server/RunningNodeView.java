@@ -111,6 +111,11 @@ record RunningNodeView(
     }
 
     @Override
+    public int electionBackoff() {
+        return local.raft().electionBackoff();
+    }
+
+    @Override
     public long leadershipTransfers() {
         return local.raft().leadershipTransfers();
     }

@@ -129,6 +129,11 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     }
 
     @Override
+    public int electionBackoff() {
+        return 1;
+    }
+
+    @Override
     public long leadershipTransfers() {
         return 0;
     }
