@@ -1,12 +1,15 @@
 package io.stanchion.chaos.cluster;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A library between the nodes and libc that injects clock and fsync faults. It is compiled on demand, and each node's
+ * A library between the nodes and libc that injects clock and fsync faults, and replaces the boot ID. It is compiled on demand, and each node's
  * instance is controlled through a small file. The kernel has no namespace for the wall clock, and not every kernel can
  * delay or fail a disk, whereas libc is the same everywhere.
  */
@@ -71,7 +74,9 @@ public final class LibcInterposer {
                 "LD_PRELOAD",
                 library.toString(),
                 "LYING_LIBC",
-                control(node).path().toString());
+                control(node).path().toString(),
+                "LYING_BOOT_ID",
+                bootIdFile(node).toString());
     }
 
     /** Offsets the node's wall clock from now on. */
@@ -83,6 +88,20 @@ public final class LibcInterposer {
     public void setDrift(NodeProcess node, long partsPerMillion) {
         set(node, CLOCK_DRIFT_START, System.currentTimeMillis() * 1_000_000);
         set(node, CLOCK_DRIFT, partsPerMillion);
+    }
+
+    /** From its next start on, the node reads another boot ID from the kernel, as after a reboot. */
+    public void changeBootId(NodeProcess node) {
+        Path file = bootIdFile(planOf(node));
+        try {
+            Files.writeString(file, UUID.randomUUID() + "\n");
+        } catch (IOException e) {
+            throw new ClusterException("cannot write " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Path bootIdFile(NodePlan node) {
+        return node.directory().resolve("boot_id");
     }
 
     /** Each fsync takes that much longer. */

@@ -29,7 +29,8 @@ import java.util.random.RandomGenerator;
  * node whose disk is completely full may exit.
  */
 final class DiskFull {
-    private static final ClusterRequirements DISKS = ClusterRequirements.of(ClusterRequirements.Part.DISKS);
+    /** The same as for power cuts, so that both share rounds. */
+    private static final ClusterRequirements DISKS = PowerCut.REQUIREMENTS;
 
     /** On disks of this size, the threshold is a twentieth of the disk: 48 MB. */
     private static final long NEARLY_FULL_LEAST_BYTES = 16L << 20;

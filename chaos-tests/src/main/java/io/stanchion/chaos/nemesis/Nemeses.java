@@ -36,6 +36,7 @@ public final class Nemeses {
         families.put("stalled clients or machine", Standstill.variants());
         families.put("partitions", Partition.variants());
         families.put("power cuts", PowerCut.variants());
+        families.put("restarts while a minority is dead", DeadMinority.variants());
         families.put("full disks", DiskFull.variants());
         families.put("wrong clocks, failing or slow fsync", LibcFault.variants());
         families.put("corrupt files at a start", OfflineCorruption.variants());

@@ -12,17 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Nodes lose power: what no fsync has brought to their disks is gone. Sometimes again, while they recover. */
+/** Nodes lose power: what no fsync has brought to their disks is gone, and they get a new boot ID. Sometimes again, while they recover. */
 final class PowerCut {
-    private static final ClusterRequirements DISKS = ClusterRequirements.of(ClusterRequirements.Part.DISKS);
+    static final ClusterRequirements REQUIREMENTS =
+            ClusterRequirements.of(ClusterRequirements.Part.DISKS, ClusterRequirements.Part.LIBC);
 
     private PowerCut() {}
 
     static List<Nemesis> variants() {
-        List<Nemesis> kinds = new ArrayList<>(Fault.forEachTarget("power-cut", DISKS, PowerCut::once));
+        List<Nemesis> kinds = new ArrayList<>(Fault.forEachTarget("power-cut", REQUIREMENTS, PowerCut::once));
         for (Targets targets : List.of(Targets.LEADER, Targets.ALL)) {
             String name = "power-cut-" + targets.label() + "-twice";
-            kinds.add(new Fault(name, targets, DISKS, targets.guarantee(), PowerCut::twice));
+            kinds.add(new Fault(name, targets, REQUIREMENTS, targets.guarantee(), PowerCut::twice));
         }
         return kinds;
     }
@@ -36,6 +37,17 @@ final class PowerCut {
 
     private static void once(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
             throws InterruptedException {
+        try {
+            reboot(chosen, cluster, random, faults);
+        } finally {
+            chosen.forEach(NodeProcess::start);
+            faults.record("power back at " + Targets.names(chosen));
+        }
+    }
+
+    /** Cuts the power of these machines, and boots them. The caller starts the nodes. */
+    static void reboot(List<NodeProcess> chosen, ProcessCluster cluster, RandomGenerator random, FaultLog faults)
+            throws InterruptedException {
         List<NodeProcess> dark = new ArrayList<>();
         try {
             chosen.forEach(NodeProcess::pause); // all at the same moment, as far as that goes
@@ -48,8 +60,7 @@ final class PowerCut {
         } finally {
             chosen.forEach(NodeProcess::kill);
             dark.forEach(cluster.disks()::restorePower);
-            chosen.forEach(NodeProcess::start);
-            faults.record("power back at " + Targets.names(chosen));
+            dark.forEach(cluster.libc()::changeBootId);
         }
     }
 }

@@ -1,9 +1,11 @@
-/* Loaded before libc into a node. Injects the clock and fsync faults that a small shared file specifies; see LibcInterposer. */
+/* Loaded before libc into a node. Injects the clock and fsync faults that a small shared file specifies, and replaces the boot ID; see LibcInterposer. */
 #define _GNU_SOURCE
+#undef _FORTIFY_SOURCE /* it would define open64 in the header */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -115,3 +117,13 @@ static int sync_with(int (*real)(int), int fd) {
 int fsync(int fd) { return sync_with(real_fsync, fd); }
 
 int fdatasync(int fd) { return sync_with(real_fdatasync, fd); }
+
+/* Java opens files with this function. A bind mount would need a mount namespace, which would keep the disks of the other nodes mounted. */
+int open64(const char *path, int flags, ...) {
+    va_list rest;
+    va_start(rest, flags);
+    mode_t mode = (flags & O_CREAT) || (flags & O_TMPFILE) == O_TMPFILE ? va_arg(rest, mode_t) : 0;
+    va_end(rest);
+    const char *boot_id = strcmp(path, "/proc/sys/kernel/random/boot_id") == 0 ? getenv("LYING_BOOT_ID") : NULL;
+    return openat64(AT_FDCWD, boot_id && access(boot_id, R_OK) == 0 ? boot_id : path, flags, mode);
+}

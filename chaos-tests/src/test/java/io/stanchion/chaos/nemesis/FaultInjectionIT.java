@@ -23,6 +23,7 @@ import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,9 +44,29 @@ class FaultInjectionIT {
     private static final long SEED = 11;
 
     @ParameterizedTest
-    @ValueSource(strings = {"partition-leader", "power-cut-all", "fsync-error-leader"})
+    @ValueSource(strings = {"partition-leader", "fsync-error-leader"})
     void shouldKeepAcknowledgedMessagesThroughAFault(String name) throws Exception {
         assertKeepsMessages(Nemeses.named(name).orElseThrow());
+    }
+
+    @Test
+    void shouldGiveEachNodeANewBootIdAtAPowerCut() throws Exception {
+        Nemesis cut = Nemeses.named("power-cut-all").orElseThrow();
+        assertKeepsMessages(new Fault(
+                cut.name(), Targets.ALL, cut.requirements(), cut.guarantee(), (chosen, cluster, random, faults) -> {
+                    int before = bootOf(chosen.get(0));
+                    cut.inject(cluster, random, faults);
+                    cluster.awaitReady(TIMEOUT);
+                    for (NodeProcess node : chosen) {
+                        assertThat(bootOf(node)).isNotEqualTo(before);
+                    }
+                }));
+    }
+
+    /** The file of the log marks begins with the hash of the boot ID. */
+    private static int bootOf(NodeProcess node) throws IOException {
+        return ByteBuffer.wrap(Files.readAllBytes(node.dataDirectory().resolve("log-marks")))
+                .getInt();
     }
 
     /** The publisher stays connected to the node whose fsyncs fail. */

@@ -29,8 +29,8 @@ public interface Nemesis {
     }
 
     /**
-     * Whether the cluster stays different after healing, so that the fault needs a round of its own. For example, the time of the log never goes
-     * back, so a jump into the future would hide the next clock fault.
+     * Whether the cluster stays different after healing, so that the fault needs a round of its own. For example, the log's clock may still
+     * be slewing when the next fault begins.
      */
     default boolean changesCluster() {
         return movesClocks();
