@@ -324,6 +324,16 @@ groups:
             The disk of node {{ $labels.instance }} has {{ $value | humanize1024 }}B left, and may be full within a day.
             Run "stanchion channels" to see what takes the space, and set limits for the largest channels.
 
+      - alert: StanchionClockWrong
+        expr: stanchion_clock_warning == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Node {{ $labels.instance }} reports a clock that is more than 10 s off.
+            Read the warning in its /healthz, and check the time synchronization of the nodes.
+
       # For hourly backups: it fires three hours after the last one. For daily backups, write 25h and 25 * 3600. The range outlasts a restart
       # of the node, which forgets the time.
       - alert: StanchionBackupMissing

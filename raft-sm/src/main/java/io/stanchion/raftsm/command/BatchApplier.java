@@ -39,7 +39,7 @@ public final class BatchApplier {
      *
      * @param term the Raft term of the entry
      * @param index the Raft index of the entry
-     * @param entry as logged, {@code time_nanos} included; the log's clock is clamped inside so that it never goes back
+     * @param entry as logged, {@code time_nanos} included; see {@link MachineState#advanceClock}
      * @throws IllegalStateException if the state is broken, or the entry did not pass {@link #check}: this node must
      *     stop
      */

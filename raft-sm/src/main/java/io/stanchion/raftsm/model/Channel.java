@@ -257,6 +257,7 @@ public final class Channel extends StoredRow {
 
     /** Stores a run, and leaves it to the caller to enforce the limits and to notify the leader. */
     public void store(int count, long timestampNanos, ByteString records, EffectCollector out) {
+        messages.continueAt(timestampNanos, out.timeNanos());
         messages.append(count, timestampNanos, records);
         if (out.isDelivering()) {
             deliverable = last();
@@ -330,10 +331,9 @@ public final class Channel extends StoredRow {
     }
 
     private int enforceLimits(int runs, EffectCollector out) {
-        long oldest = out.timeNanos() - limits.maxAgeNanos();
         int left = runs;
-        if (limits.maxAgeNanos() > 0 && messages.firstTimestampNanos() <= oldest) {
-            left = messages.dropBelow(firstSince(oldest + 1), left);
+        if (limits.maxAgeNanos() > 0) {
+            left = messages.dropUntil(out.timeNanos() - limits.maxAgeNanos(), left);
         }
         long before = first();
         if (limits.maxMessages() > 0) {

@@ -53,7 +53,10 @@ public final class ChannelBackedStream extends Stream {
         subject = channel.subject();
         reported = super.content();
         reportedDeleted = channel.messages().deleted();
-        conversion = stored.hasConversion() ? new StreamContent(streams.index(), stored.getConversion()) : null;
+        conversion = stored.hasConversion()
+                ? new StreamContent(
+                        streams.index(), stored.getConversion(), channel().messages()::clockSteps)
+                : null;
     }
 
     @Override
@@ -67,7 +70,10 @@ public final class ChannelBackedStream extends Stream {
     /** The index of the {@link ChannelConversion}, which begins with the first call. */
     StreamContent conversion() {
         if (conversion == null) {
-            conversion = new StreamContent(streams.index(), StreamContent.emptyRow(streams.newId(), 0, 0));
+            conversion = new StreamContent(
+                    streams.index(),
+                    StreamContent.emptyRow(streams.newId(), 0, 0),
+                    channel().messages()::clockSteps);
         }
         return conversion;
     }

@@ -20,7 +20,7 @@ final class ChannelContent extends StreamContent {
     private final SequenceRanges deleted;
 
     ChannelContent(StreamRowCache index, ContentRow row, ChannelMessageStats stored, ByteString subject) {
-        super(index, row);
+        super(index, row, stored::clockSteps);
         this.stored = stored;
         this.subject = subject;
         deleted = stored.deleted();

@@ -114,7 +114,7 @@ public final class ChannelImport {
         out.onMemberChanged(channel);
     }
 
-    /** Within a channel timestamps never go back, and the next message that is published has the time of the log. */
+    /** Imported timestamps never go back, and the next message that is published has the time of the log. */
     private long storable(long nanos) {
         return Math.max(channel.lastTimestampNanos(), Math.min(nanos, out.timeNanos()));
     }

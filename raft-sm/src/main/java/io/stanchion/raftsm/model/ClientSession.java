@@ -9,6 +9,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.effect.Effect.SessionOpened;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
@@ -197,11 +198,20 @@ public final class ClientSession extends StoredRow {
 
     /** Returns whether a message from this connection may be stored, see {@link PublishFence}. A newer connection moves the fence. */
     public boolean tryPassFence(long connectedNanos, int instance, long nowNanos) {
-        if (connectedNanos > fence.connectedNanos()) {
+        // A connection from before the clock was set back would look newer than its successors.
+        if (connectedNanos > fence.connectedNanos() && connectedNanos <= nowNanos + ClockSteps.SKEW_NANOS_MAX) {
             fence = new PublishFence(connectedNanos, instance, nowNanos);
             changed();
         }
         return !fence.refuses(connectedNanos, instance, nowNanos);
+    }
+
+    /** A fence from the future would refuse the next connection. */
+    void onClockSetBack(long nowNanos) {
+        if (Math.max(fence.connectedNanos(), fence.sinceNanos()) > nowNanos) {
+            fence = new PublishFence(0, 0, 0);
+            changed();
+        }
     }
 
     private void setMissed(int missed) {

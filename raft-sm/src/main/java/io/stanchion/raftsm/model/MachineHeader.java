@@ -34,7 +34,7 @@ final class MachineHeader extends StoredRow {
     /** The time of the last entry of the last term in which messages were delivered. */
     long deliveredUntilNanos;
 
-    /** The total time without a leader, between terms. */
+    /** The total time without a leader, between terms. A step back counts as negative. */
     long leaderlessNanos;
 
     /** Log index at which the chains of all channels began, on all replicas; 0 if no entry has started them yet. */
@@ -83,11 +83,13 @@ final class MachineHeader extends StoredRow {
 
     /** See {@link MachineState#advanceClock}. */
     long advanceClock(long term, long nanos) {
-        long now = Math.max(clockNanos, Math.min(nanos, CLOCK_MAX));
+        boolean mayGoBack = term != lastTerm && nanos > 0;
+        long now = Math.max(mayGoBack ? 0 : clockNanos, Math.min(nanos, CLOCK_MAX));
         if (term != lastTerm) {
             if (lastTerm == deliveringTerm) {
                 deliveredUntilNanos = clockNanos;
             }
+            deliveredUntilNanos += Math.min(0, now - clockNanos);
             leaderlessNanos += lastTerm == 0 ? 0 : now - clockNanos;
             lastTerm = term;
             changed();

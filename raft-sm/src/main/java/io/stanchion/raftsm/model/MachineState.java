@@ -169,13 +169,30 @@ public final class MachineState {
     // The log
 
     /**
-     * Begins an entry. Advances the log's clock, which never goes back, and returns its time. Times are Unix nanoseconds.
+     * Begins an entry. Advances the log's clock, and returns its time in Unix nanoseconds. Only the first entry of a term can set it back.
      *
      * @param term term of the entry. The time between two terms does not count as inactivity of a channel
      */
     public long advanceClock(long term, long nanos) {
         streams.beginBatch();
-        return header.advanceClock(term, nanos);
+        boolean isNewTerm = term != header.lastTerm;
+        long before = header.clockNanos;
+        long now = header.advanceClock(term, nanos);
+        if (isNewTerm) {
+            onClockSet(now - before, now);
+        }
+        return now;
+    }
+
+    /** Adjusts the times that measure a duration. Times that a client has named, such as the end of a pause, stay. */
+    private void onClockSet(long byNanos, long nowNanos) {
+        channels.all().forEach(channel -> channel.messages().onClockSet(byNanos, nowNanos));
+        streams.ownChannels().forEach(channel -> channel.messages().onClockSet(byNanos, nowNanos));
+        streams.stored().forEach(stream -> stream.onClockSet(byNanos));
+        if (byNanos < 0) {
+            subscriptions.moveDeadlines(byNanos);
+            sessions.all().forEach(session -> session.onClockSetBack(nowNanos));
+        }
     }
 
     public long clockNanos() {

@@ -48,17 +48,24 @@ final class MessageDeduplicationIndex {
         private final IndexSpace space;
         private final long firstNanos;
         private long lastNanos;
+        private long aheadNanos;
         private long bytes;
 
         private Generation(MessageIdGeneration stored) {
             space = new IndexSpace(stored.getSpace());
             firstNanos = stored.getFirstNanos();
             lastNanos = stored.getLastNanos();
+            aheadNanos = stored.getAheadNanos();
             bytes = stored.getBytes();
         }
 
+        /** Converts a time of the log's clock to the clock of this generation, which is never set back. */
+        private long timeOf(long logNanos) {
+            return logNanos + aheadNanos;
+        }
+
         private boolean isOpen(long windowNanos, long nowNanos) {
-            return nowNanos - firstNanos < Math.max(windowNanos, PERIOD_NANOS_MIN);
+            return timeOf(nowNanos) - firstNanos < Math.max(windowNanos, PERIOD_NANOS_MIN);
         }
     }
 
@@ -124,6 +131,7 @@ final class MessageDeduplicationIndex {
                     .setSpace(generation.space.toRow())
                     .setFirstNanos(generation.firstNanos)
                     .setLastNanos(generation.lastNanos)
+                    .setAheadNanos(generation.aheadNanos)
                     .setBytes(generation.bytes));
         }
         return row.build();
@@ -179,7 +187,7 @@ final class MessageDeduplicationIndex {
             IndexSpace space = generations.get(i).space;
             Row row = index.getUncached(space, IndexKey.of(space, KIND, candidate.name), Row::decode);
             if (row != null) {
-                return nowNanos - row.timeNanos < windowNanos ? row.sequence : 0;
+                return generations.get(i).timeOf(nowNanos) - row.timeNanos < windowNanos ? row.sequence : 0;
             }
         }
         candidate.isAbsent = true;
@@ -199,9 +207,9 @@ final class MessageDeduplicationIndex {
             generation.bytes += ROW_BYTES + candidate.id.size();
         }
         row.sequence = sequence;
-        row.timeNanos = nowNanos;
+        row.timeNanos = generation.timeOf(nowNanos);
         index.putUncached(row);
-        generation.lastNanos = nowNanos;
+        generation.lastNanos = row.timeNanos;
     }
 
     private Generation openGeneration(long windowNanos, long nowNanos) {
@@ -219,10 +227,21 @@ final class MessageDeduplicationIndex {
         int before = generations.size();
         while (!generations.isEmpty()
                 && !generations.get(0).isOpen(windowNanos, nowNanos)
-                && nowNanos - generations.get(0).lastNanos >= windowNanos) {
+                && generations.get(0).timeOf(nowNanos) - generations.get(0).lastNanos >= windowNanos) {
             index.drop(generations.remove(0).space);
         }
         return generations.size() < before;
+    }
+
+    /** IDs keep their age when the log's clock is set back, and when a step forward reverts that. Returns whether anything has changed. */
+    boolean onClockSet(long byNanos) {
+        boolean hasChanged = false;
+        for (Generation generation : generations) {
+            long ahead = Math.max(0, generation.aheadNanos - byNanos);
+            hasChanged |= ahead != generation.aheadNanos;
+            generation.aheadNanos = ahead;
+        }
+        return hasChanged;
     }
 
     void dropAll() {

@@ -52,7 +52,8 @@ final class MessageExpiry {
         if (maxAge <= 0 || content.messages == 0 || timers.agingFrom > content.last) {
             return MessageTimers.NONE;
         }
-        long oldest = timers.agingFrom > content.first ? timers.agingSinceNanos : content.firstTimeNanos;
+        long timestamp = timers.agingFrom > content.first ? timers.agingSinceNanos : content.firstTimeNanos;
+        long oldest = content.agingSinceNanos(Math.max(timers.agingFrom, content.first), timestamp);
         return maxAge > Long.MAX_VALUE - oldest ? MessageTimers.NONE : oldest + maxAge;
     }
 
@@ -85,11 +86,12 @@ final class MessageExpiry {
         if (from > content.first) {
             timers.agingFrom = sequence;
         }
-        if (from > content.first && run.timestampNanos() > timers.agingSinceNanos) {
+        if (from > content.first && (sequence > from || run.timestampNanos() != timers.agingSinceNanos)) {
             timers.agingSinceNanos = run.timestampNanos();
         } else if (timer != null && timer.expiryNanos == MessageTimers.NONE) {
             timers.agingFrom = sequence + 1;
-            timers.agingSinceNanos = run.timestampNanos();
+            // The next run is older if the clock was set back.
+            timers.agingSinceNanos = sequence == run.last() ? 0 : run.timestampNanos();
         } else {
             remove(run, sequence, timer);
         }
@@ -109,7 +111,14 @@ final class MessageExpiry {
         Timer timer = timers.of(page.remove().sequence);
         if (timer != null) { // max_age may have removed the message since the scan
             editor.work().spend(2L * WorkBudget.ROW);
-            remove(Objects.requireNonNull(content.runFrom(timer.sequence)), timer.sequence, timer);
+            RunManifest run = Objects.requireNonNull(content.runFrom(timer.sequence));
+            long endNanos = timer.endOfTtl(content, run);
+            if (endNanos <= nowNanos) {
+                remove(run, timer.sequence, timer);
+            } else { // the clock was set back, and then forward
+                timers.setExpiry(timer, endNanos);
+                page.clear();
+            }
         }
     }
 

@@ -28,6 +28,8 @@ final class MessageTimers {
     private static final char DUE = 'd';
     private static final char SCHEDULE_OF_SUBJECT = 'c';
 
+    private static final int PAGE_ROWS = 32;
+
     private final StreamRowCache index;
     private final IndexSpace space;
 
@@ -39,13 +41,17 @@ final class MessageTimers {
     long dueNanos = NONE;
     long agingFrom;
     long agingSinceNanos;
+    private long adjustFrom;
 
     /** What the headers of one message have asked for. */
     static final class Timer extends IndexRow {
         final long sequence;
 
         /** 0 without a TTL; {@link #NONE} if the message is exempt from {@code max_age}. */
-        final long expiryNanos;
+        long expiryNanos;
+
+        /** 0 unless the message has a TTL that ends. */
+        private long ttlNanos;
 
         final boolean isMarker;
 
@@ -54,6 +60,9 @@ final class MessageTimers {
 
         /** Until the leader has computed the first time of a schedule, the schedule is due at the time of its message. */
         boolean isPlanned;
+
+        /** When {@link #dueNanos} was set. */
+        private long plannedNanos;
 
         private Timer(IndexSpace space, IndexKey key, long sequence, long expiryNanos, boolean isMarker) {
             super(space, key);
@@ -66,17 +75,27 @@ final class MessageTimers {
             this(space, key, value.number(), value.number(), value.number() != 0);
             dueNanos = value.number();
             isPlanned = value.number() != 0;
+            plannedNanos = value.number();
+            ttlNanos = value.number();
+        }
+
+        /** When the TTL ends according to the present age of the message. */
+        long endOfTtl(StreamContent content, RunManifest run) {
+            return Math.max(1, content.agingSinceNanos(sequence, run.timestampNanos())) + ttlNanos;
         }
 
         @Override
         protected void encode(IndexRowWriter value) {
             value.number(sequence).number(expiryNanos).number(isMarker ? 1 : 0);
-            value.number(dueNanos).number(isPlanned ? 1 : 0);
+            value.number(dueNanos)
+                    .number(isPlanned ? 1 : 0)
+                    .number(plannedNanos)
+                    .number(ttlNanos);
         }
 
         @Override
         protected int heapBytes() {
-            return 4 * Long.BYTES;
+            return 6 * Long.BYTES;
         }
     }
 
@@ -116,6 +135,7 @@ final class MessageTimers {
             expiryNanos = stored.getExpiryNanos();
             dueNanos = stored.getDueNanos();
             agingFrom = stored.getAgingFrom();
+            adjustFrom = stored.getAdjustFrom();
             agingSinceNanos = stored.getAgingSinceNanos();
         }
     }
@@ -127,6 +147,7 @@ final class MessageTimers {
                         .setMessages(messages)
                         .setExpiryNanos(expiryNanos)
                         .setDueNanos(dueNanos)
+                        .setAdjustFrom(adjustFrom)
                         .setAgingFrom(agingFrom)
                         .setAgingSinceNanos(agingSinceNanos));
     }
@@ -163,8 +184,9 @@ final class MessageTimers {
     }
 
     /** @param endNanos see {@link Timer#expiryNanos} */
-    Timer add(long sequence, long endNanos, boolean isMarker) {
+    Timer add(long sequence, long storedNanos, long endNanos, boolean isMarker) {
         Timer timer = new Timer(space, IndexKey.of(space, TIMER, sequence), sequence, endNanos, isMarker);
+        timer.ttlNanos = endNanos == 0 || endNanos == NONE ? 0 : endNanos - storedNanos;
         index.add(timer);
         messages++;
         enqueue(EXPIRY, endNanos, sequence);
@@ -175,12 +197,14 @@ final class MessageTimers {
     /** The subject must have no schedule. */
     void beginSchedule(Timer timer, SubjectRow subject, long storedNanos) {
         index.add(new Reference(space, keyOf(subject), subject.id, timer.sequence));
+        timer.plannedNanos = storedNanos;
         setDue(timer, storedNanos);
     }
 
-    void reschedule(Timer schedule, long nextNanos) {
+    void reschedule(Timer schedule, long nextNanos, long nowNanos) {
         if (nextNanos > schedule.dueNanos) {
             schedule.isPlanned = true;
+            schedule.plannedNanos = nowNanos;
             setDue(schedule, nextNanos);
         }
     }
@@ -197,6 +221,50 @@ final class MessageTimers {
         timer.dueNanos = nanos;
         index.changed(timer);
         dueNanos = nanos == 0 ? dueNanos : Math.min(dueNanos, nanos);
+    }
+
+    void setExpiry(Timer timer, long nanos) {
+        if (nanos != timer.expiryNanos) {
+            dequeue(EXPIRY, timer.expiryNanos, timer.sequence);
+            enqueue(EXPIRY, nanos, timer.sequence);
+            timer.expiryNanos = nanos;
+            index.changed(timer);
+            expiryNanos = Math.min(expiryNanos, nanos);
+        }
+    }
+
+    /** The log's clock was set back. There may be millions of timers, so the next ticks {@link #adjust} them. */
+    void beginAdjusting() {
+        adjustFrom = 1;
+    }
+
+    boolean isAdjusting() {
+        return adjustFrom != 0;
+    }
+
+    /**
+     * Brings timers back from the future, as far as the work allows. A schedule is planned again only if it would miss a whole period, so an hourly
+     * schedule does not fire twice after a step of one minute.
+     */
+    void adjust(StreamContent content, long nowNanos, WorkBudget work) {
+        IndexKey end = IndexKey.of(space, TIMER).prefixEnd();
+        while (isAdjusting() && work.isLeft()) {
+            List<Timer> page = index.scan(
+                    space, IndexKey.of(space, TIMER, adjustFrom), end, Order.ASCENDING, PAGE_ROWS, Timer::new);
+            work.spend(WorkBudget.ROW * (1 + 4L * page.size()));
+            for (Timer scanned : page) {
+                Timer timer = Objects.requireNonNull(of(scanned.sequence));
+                if (timer.ttlNanos != 0) {
+                    setExpiry(timer, timer.endOfTtl(content, Objects.requireNonNull(content.runFrom(timer.sequence))));
+                }
+                if (timer.dueNanos > nowNanos && timer.plannedNanos - nowNanos > timer.dueNanos - timer.plannedNanos) {
+                    timer.isPlanned = false;
+                    timer.plannedNanos = nowNanos;
+                    setDue(timer, nowNanos);
+                }
+            }
+            adjustFrom = page.size() < PAGE_ROWS ? 0 : page.get(PAGE_ROWS - 1).sequence + 1;
+        }
     }
 
     /** A message of the stream was removed. */
@@ -216,6 +284,7 @@ final class MessageTimers {
         if (--messages == 0) {
             expiryNanos = NONE;
             dueNanos = NONE;
+            adjustFrom = 0;
             agingFrom = 0;
             agingSinceNanos = 0;
         }

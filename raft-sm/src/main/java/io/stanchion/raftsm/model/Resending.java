@@ -252,10 +252,14 @@ public final class Resending {
             return false;
         } else if (stream == null) {
             return !source.messages().deleted().encloses(sequence, sequence)
-                    && source.messages().firstTimestampNanos() <= letter.getTimeNanos();
+                    && beginsBefore(source, source.messages().firstTimestampNanos(), letter);
         }
         return StreamDeadLetters.isStored(stream, member == null ? SubjectFilter.ALL : member.filter(), sequence)
-                && stream.firstTimeNanos() <= letter.getTimeNanos();
+                && beginsBefore(source, stream.firstTimeNanos(), letter);
+    }
+
+    private static boolean beginsBefore(Channel source, long firstNanos, ResentLetter letter) {
+        return source.messages().clockSteps().storedNanos(source.first(), firstNanos) <= letter.getTimeNanos();
     }
 
     private boolean tryCopy(JetStreamMember to, ResentLetter letter) {

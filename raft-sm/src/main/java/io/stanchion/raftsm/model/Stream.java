@@ -76,7 +76,7 @@ public sealed class Stream permits ChannelBackedStream {
         isConverted = stored.getConverted();
         load = stored.getLoad();
         config = stored.getConfig();
-        content = new StreamContent(streams.index(), stored.getContent());
+        content = new StreamContent(streams.index(), stored.getContent(), channel.messages()::clockSteps);
         ids = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getMessageIds());
         fastBatches = new MessageDeduplicationIndex(streams.index(), streams::newId, stored.getFastBatches());
         origins = new CopySources(streams, this, config, stored.getOrigins());
@@ -417,6 +417,10 @@ public sealed class Stream permits ChannelBackedStream {
     /** Removes what is beyond the limits, as far as the work of this entry allows. Returns whether nothing is left. */
     boolean enforce(EffectCollector out) {
         expireIds(out);
+        if (content.timers.isAdjusting()) {
+            content.timers.adjust(content, out.timeNanos(), work());
+            channel.changed();
+        }
         expireWithTimers(out);
         if (isBeyondLimits(out)) {
             StreamContentEditor editor = edit(Cause.LIMITS, out);
@@ -431,7 +435,7 @@ public sealed class Stream permits ChannelBackedStream {
     }
 
     boolean isBeyondLimits(EffectCollector out) {
-        return sweepLast != 0 || isBeyondTotals() || hasExpiredMessage(out);
+        return sweepLast != 0 || content.timers.isAdjusting() || isBeyondTotals() || hasExpiredMessage(out);
     }
 
     private boolean isBeyondTotals() {
@@ -469,6 +473,19 @@ public sealed class Stream permits ChannelBackedStream {
     void enforceTotals(StreamContentEditor editor) {
         while (isBeyondTotals() && editor.work().isLeft()) {
             editor.removeFirst();
+        }
+    }
+
+    /** A new term has moved the log's clock, forward or back. */
+    final void onClockSet(long byNanos) {
+        boolean hasChanged = ids.onClockSet(byNanos);
+        hasChanged |= fastBatches.onClockSet(byNanos);
+        if (byNanos < 0 && !content.timers.isEmpty()) {
+            content.timers.beginAdjusting();
+            hasChanged = true;
+        }
+        if (hasChanged) {
+            channel.changed();
         }
     }
 
@@ -560,7 +577,9 @@ public sealed class Stream permits ChannelBackedStream {
     StreamContent replaceContent() {
         streams.index().drop(content.space);
         content = new StreamContent(
-                streams.index(), StreamContent.emptyRow(streams.newId(), content.last, content.version));
+                streams.index(),
+                StreamContent.emptyRow(streams.newId(), content.last, content.version),
+                channel.messages()::clockSteps);
         return content;
     }
 

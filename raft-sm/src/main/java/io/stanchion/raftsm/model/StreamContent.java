@@ -6,6 +6,7 @@ import io.stanchion.proto.SubjectFilter.Pattern;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.model.row.IndexKey;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexStore;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ public sealed class StreamContent permits ChannelContent {
     final IndexSpace space;
     final PostingLists postings;
     final MessageTimers timers;
+    private final Supplier<ClockSteps> clockSteps;
 
     long first;
     long last;
@@ -53,7 +56,8 @@ public sealed class StreamContent permits ChannelContent {
     long firstTimeNanos;
     long version;
 
-    StreamContent(StreamRowCache index, ContentRow stored) {
+    StreamContent(StreamRowCache index, ContentRow stored, Supplier<ClockSteps> clockSteps) {
+        this.clockSteps = clockSteps;
         this.index = index;
         space = new IndexSpace(stored.getSpace());
         postings = new PostingLists(index, space);
@@ -96,7 +100,8 @@ public sealed class StreamContent permits ChannelContent {
 
     /** A copy that does not change, and that another thread may use. See {@link StreamRowCache#readView}. */
     public StreamContent readView(IndexStore written) {
-        return new StreamContent(index.readView(space, written), toRow());
+        ClockSteps present = clockSteps.get();
+        return new StreamContent(index.readView(space, written), toRow(), () -> present);
     }
 
     public long first() {
@@ -136,16 +141,25 @@ public sealed class StreamContent permits ChannelContent {
 
     /** The first message with this timestamp or a later one; last + 1 if there is none. */
     public long firstSince(long timestampNanos) {
-        long found = last + 1;
-        long low = first;
-        long high = last;
+        return clockSteps.get().firstSince(first, last, timestampNanos, this::search);
+    }
+
+    /** See {@link ClockSteps#agingSinceNanos}. */
+    final long agingSinceNanos(long sequence, long timestampNanos) {
+        return clockSteps.get().agingSinceNanos(sequence, timestampNanos);
+    }
+
+    private long search(long from, long to, long timestampNanos) {
+        long found = to + 1;
+        long low = from;
+        long high = to;
         while (low <= high) {
             long middle = low + (high - low) / 2;
             RunManifest run = runFrom(middle);
-            if (run == null) {
+            if (run == null || run.first() > to) {
                 high = middle - 1;
             } else if (run.timestampNanos() >= timestampNanos) {
-                found = run.next(first);
+                found = run.next(from);
                 high = Math.min(run.first(), middle) - 1;
             } else {
                 low = run.last() + 1;

@@ -6,6 +6,7 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StreamRowCache;
@@ -111,8 +112,13 @@ final class StreamContentEditor {
         this.out = out;
         this.content = content;
         index = content.index;
-        // A former mirror may have the timestamps of a server whose clock is ahead.
-        timestampNanos = Math.max(out.timeNanos(), stream.channel().lastTimestampNanos());
+        timestampNanos = nextTimestamp(out.timeNanos());
+    }
+
+    /** Timestamps stay sorted if clocks differ a little, as those of a mirror and its origin do. A wrong timestamp is not passed on. */
+    private long nextTimestamp(long nanos) {
+        long last = stream.channel().lastTimestampNanos();
+        return nanos < last - ClockSteps.SKEW_NANOS_MAX ? nanos : Math.max(nanos, last);
     }
 
     StreamContent content() {
@@ -145,7 +151,7 @@ final class StreamContentEditor {
             closeRun();
             stream.channel().messages().skipTo(sequence);
             content.last = sequence - 1;
-            timestampNanos = Math.max(timeNanos, stream.channel().lastTimestampNanos());
+            timestampNanos = nextTimestamp(timeNanos);
         }
     }
 

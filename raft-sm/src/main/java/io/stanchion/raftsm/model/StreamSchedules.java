@@ -64,7 +64,7 @@ public record StreamSchedules(Stream stream) {
             }
             ApiError error = fires ? fire(advance, records.substring(start, cursor.end()), limits, out) : null;
             if (error == null) {
-                setNext(advance);
+                setNext(advance, out.timeNanos());
                 hasAdvanced = true;
             } else {
                 reply.setError(error);
@@ -96,11 +96,11 @@ public record StreamSchedules(Stream stream) {
     }
 
     /** If a message was stored, its headers or the limits of the stream may have changed the schedule already. */
-    private void setNext(ScheduleAdvance advance) {
+    private void setNext(ScheduleAdvance advance, long nowNanos) {
         StreamContent content = stream.content();
         Timer schedule = unchanged(advance);
         if (schedule != null && advance.getNextNanos() != 0) {
-            content.timers.reschedule(schedule, advance.getNextNanos());
+            content.timers.reschedule(schedule, advance.getNextNanos(), nowNanos);
         } else if (schedule != null) {
             ByteString subject = runOf(advance).subjectAt(schedule.sequence);
             content.timers.endSchedule(schedule, Objects.requireNonNull(content.subject(subject)));

@@ -103,6 +103,14 @@ public final class Subscriptions {
                 .forEach(member -> out.add(member.toEffect(false)));
     }
 
+    /** The log's clock was set back. Each ack wait keeps its remaining time. */
+    void moveDeadlines(long byNanos) {
+        for (Consumer consumer : consumers.values()) {
+            consumer.members().forEach(member -> member.pending().moveDeadlines(byNanos));
+        }
+        jetStreamMembers().forEach(member -> member.pending().moveDeadlines(byNanos));
+    }
+
     /** Of all streams, the oldest first. */
     List<JetStreamMember> jetStreamMembers() {
         return consumers.values().stream()

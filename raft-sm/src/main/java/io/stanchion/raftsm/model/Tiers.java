@@ -144,7 +144,7 @@ public final class Tiers {
         if (row == null || hasMessages(row.channelId, row.first, row.last)) {
             return;
         }
-        if (row.releasedNanos == 0) {
+        if (row.releasedNanos == 0 || row.releasedNanos > state.clockNanos()) { // again if the clock was set back
             objects.setReleased(row, state.clockNanos());
         } else if (state.clockNanos() - row.releasedNanos >= graceNanos) {
             objects.remove(row);

@@ -58,11 +58,11 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
                 endScheduleOf(subject);
             }
             if (!scheduler.isEmpty() && !scheduler.equals(subject.subject)) {
-                advance(scheduler, headers.text(TimerHeaders.SCHEDULE_NEXT));
+                advance(scheduler, headers.text(TimerHeaders.SCHEDULE_NEXT), storedNanos);
             }
         }
         if (expiryNanos != 0 || isMarker || isSchedule) {
-            Timer timer = timers().add(subject.last, expiryNanos, isMarker);
+            Timer timer = timers().add(subject.last, storedNanos, expiryNanos, isMarker);
             if (isSchedule) {
                 timers().beginSchedule(timer, subject, storedNanos);
             }
@@ -85,13 +85,13 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
     }
 
     /** The new message says how the schedule on another subject continues. */
-    private void advance(ByteString scheduler, String next) {
+    private void advance(ByteString scheduler, String next, long storedNanos) {
         SubjectRow subject = editor.subject(scheduler);
         Timer schedule = subject == null ? null : timers().scheduleOf(subject);
         if (subject == null || schedule == null) {
             return;
         } else if (!next.equals(TimerHeaders.PURGE)) {
-            timers().reschedule(schedule, TimerHeaders.parseTime(next));
+            timers().reschedule(schedule, TimerHeaders.parseTime(next), storedNanos);
             return;
         }
         purge(subject, schedule.sequence);

@@ -1,52 +1,56 @@
 package io.stanchion.raftsm.ratis;
 
-import java.time.Instant;
-import java.time.InstantSource;
+import static io.stanchion.raftsm.model.row.ClockSteps.SKEW_NANOS_MAX;
+
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The log's clock while this node leads: the source of entry timestamps, and the clock of ack deadlines. Thread-safe.
  *
- * <p>Within a term it advances with monotonic time, and is adjusted toward the wall clock by at most a tenth of the
- * time that passes. So it never jumps and never goes back. If the wall clock jumps, messages do not expire all at once,
- * and ack waits keep their length.
- *
- * <p>A term begins at the wall clock if that is ahead of the log, because the time of a stopped cluster has to count.
- * This cannot be distinguished from a wrong wall clock, so the clock passed in should be one that several nodes agree
- * on. A leader warns if the clock steps ahead although entries of the previous term arrived recently, and once if the
- * wall clock jumps while it leads.
+ * <p>Within a term it advances with monotonic time, and slews toward the {@link WallClocks} of a majority. It steps, forward or back, only
+ * when a term begins, because the leader has no timers then. If the offset is too large to slew, {@link #isStepDue} asks for a new term.
  */
 public final class LogClock {
     /** The clock runs at most this part (one tenth) faster or slower than real time. */
     static final long SLEW_PARTS = 10;
 
-    /** Smaller jumps of the wall clock are not logged, because they are adjusted within minutes. */
-    static final long JUMP_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** How long an offset must last before the clock steps. Several reports of each node arrive in this time. */
+    static final long STEP_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A larger step at the start of a term is logged. */
-    static final long STEP_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** The same for an unexpected step forward. That step expires messages, so a brief jump of the wall clocks must not cause it. */
+    static final long FORWARD_STEP_DELAY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** Wall clocks are clamped to times between 1970 and 2096, so that sums of nanoseconds don't overflow. */
-    private static final long SECONDS_MAX = 4_000_000_000L;
+    /** How long {@link #status} reports a step back. */
+    static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    private static final String REMEDY = "; check the time synchronization of the nodes";
 
-    private final InstantSource wall;
+    private final Supplier<WallClocks> wall;
     private final LongSupplier nanoTime;
     private final Consumer<String> warnings;
-    private final Object lock = new Object();
 
-    /** The three clocks when they were last read, at nearly the same time. Guarded by the lock, as is {@link #source}. */
+    // Both clocks when they were last read.
     private long logNanos;
-
-    private long wallNanos;
     private long monotonicNanos;
+
     private Source source = Source.NONE;
 
+    /** The log's clock minus the clocks of the majority, when they were last read. */
+    private long offsetNanos;
+
+    /** Since when that offset is too large in one direction, on the monotonic clock. */
+    private long offsetSinceNanos;
+
+    // The beginning of the term: its monotonic time, its step back or 0, and whether a majority of the clocks agreed.
+    private long begunNanos;
+    private long setBackNanos;
+    private boolean wasAgreed;
+
     private enum Source {
-        /** The log clock is unknown. */
+        /** The time since the last entry is unknown. */
         NONE,
         /** The clock continues from the timestamps of another leader, or of an earlier term of this node. */
         OBSERVED,
@@ -54,36 +58,48 @@ public final class LogClock {
         LOCAL
     }
 
-    /** @param warnings receives warnings for the administrator */
-    public LogClock(InstantSource wall, LongSupplier nanoTime, Consumer<String> warnings) {
+    /**
+     * @param nodeOffsetNanos how far the wall clock of this node is ahead of a majority
+     * @param logOffsetNanos the same for the log's clock; 0 unless this node leads
+     * @param warning empty if the clocks agree
+     */
+    public record Status(long nodeOffsetNanos, long logOffsetNanos, String warning) {
+        public static final Status OK = new Status(0, 0, "");
+    }
+
+    /** @param warnings receives a warning for each unexpected step forward */
+    public LogClock(Supplier<WallClocks> wall, LongSupplier nanoTime, Consumer<String> warnings) {
         this.wall = wall;
         this.nanoTime = nanoTime;
         this.warnings = warnings;
-        wallNanos = readWall();
-        logNanos = wallNanos;
         monotonicNanos = nanoTime.getAsLong();
-    }
-
-    private long readWall() {
-        Instant now = wall.instant();
-        return Math.max(0, Math.min(now.getEpochSecond(), SECONDS_MAX)) * NANOS_PER_SECOND + now.getNano();
     }
 
     /**
      * Starts the clock when this node becomes leader. Does nothing if the clock is started already.
      *
-     * @param appliedNanos the log's clock after all entries of earlier terms
+     * @param appliedNanos the log's clock after all entries of earlier terms; 0 for a new log
      */
-    public void begin(long appliedNanos) {
-        synchronized (lock) {
-            if (source != Source.LOCAL) {
-                long expected = Math.max(appliedNanos, logNanos + readMonotonic());
-                wallNanos = readWall();
-                logNanos = Math.max(appliedNanos, wallNanos);
-                logStart(wallNanos - appliedNanos, source == Source.OBSERVED ? wallNanos - expected : 0);
-                source = Source.LOCAL;
-            }
+    public synchronized void begin(long appliedNanos) {
+        if (source == Source.LOCAL) {
+            return;
         }
+        long continued = logNanos + readMonotonic();
+        long expected = source == Source.OBSERVED ? Math.max(appliedNanos, continued) : appliedNanos;
+        WallClocks clocks = wall.get();
+        // If the clocks disagree, the log breaks the tie. So a clock in 1970 does not hide the downtime.
+        long wanted = appliedNanos == 0 ? clocks.ownNanos() : Math.max(expected, clocks.nearest(expected));
+        long agreed = clocks.clamp(wanted);
+        setBackNanos = appliedNanos - agreed > SKEW_NANOS_MAX ? appliedNanos - agreed : 0;
+        logNanos = setBackNanos > 0 ? agreed : Math.max(appliedNanos, agreed);
+        if (source == Source.OBSERVED && logNanos - expected >= FORWARD_STEP_DELAY_NANOS) {
+            warnings.accept("the log's clock was set forward by " + seconds(logNanos - expected)
+                    + " to the wall clock, so all messages are older by that time" + REMEDY);
+        }
+        wasAgreed = spreadOf(clocks) <= SKEW_NANOS_MAX;
+        begunNanos = monotonicNanos;
+        offsetNanos = 0;
+        source = Source.LOCAL;
     }
 
     /** Returns how much time has passed since the last call. */
@@ -94,67 +110,94 @@ public final class LogClock {
         return elapsed;
     }
 
-    private void logStart(long aheadOfLog, long aheadOfExpected) {
-        if (aheadOfExpected >= STEP_NANOS) {
-            warnings.accept("this node begins to lead, and its wall clock is " + seconds(aheadOfExpected)
-                    + " ahead of the clock that the log had until now: the log adopts it, so all messages are older"
-                    + " by that at once; check the clocks of the nodes");
-        } else if (aheadOfLog <= -JUMP_NANOS) {
-            warnings.accept("this node begins to lead, and its wall clock is " + seconds(-aheadOfLog)
-                    + " behind the log's clock, which never goes back: it runs up to a tenth slower until they"
-                    + " agree; check the clocks of the nodes");
-        }
-    }
-
     /** This node does not lead any more. */
-    public void end() {
-        synchronized (lock) {
-            if (source == Source.LOCAL) {
-                source = Source.OBSERVED;
-            }
+    public synchronized void end() {
+        if (source == Source.LOCAL) {
+            source = Source.OBSERVED;
         }
     }
 
-    /** Called after an entry of another leader was applied. Entries normally arrive soon after they were stamped. */
-    public void observe(long appliedNanos) {
-        synchronized (lock) {
-            if (source != Source.LOCAL) {
-                source = Source.OBSERVED;
-                logNanos = appliedNanos;
-                monotonicNanos = nanoTime.getAsLong();
-            }
+    /**
+     * Called after an entry was applied while this node does not lead.
+     *
+     * @param isRecent whether the entry has probably arrived soon after it was stamped
+     */
+    synchronized void observe(long appliedNanos, boolean isRecent) {
+        if (source != Source.LOCAL) {
+            source = isRecent ? Source.OBSERVED : Source.NONE;
+            logNanos = appliedNanos;
+            monotonicNanos = nanoTime.getAsLong();
         }
     }
 
     /** Unix nanoseconds; never less than before in the same term. Of no use while this node does not lead. */
-    public long now() {
-        synchronized (lock) {
-            if (source == Source.LOCAL) {
-                advance();
-            }
-            return logNanos;
+    public synchronized long now() {
+        if (source == Source.LOCAL) {
+            advance();
         }
+        return logNanos;
     }
 
     private void advance() {
         long elapsed = readMonotonic();
-        long wallNow = readWall();
-        logJump(wallNow - wallNanos - elapsed);
-        wallNanos = wallNow;
         logNanos += elapsed;
+        long target = wall.get().clamp(logNanos);
         long slewMax = elapsed / SLEW_PARTS;
-        logNanos += Math.max(-slewMax, Math.min(wallNow - logNanos, slewMax));
+        logNanos += Math.max(-slewMax, Math.min(target - logNanos, slewMax));
+        if (direction(logNanos - target) != direction(offsetNanos)) {
+            offsetSinceNanos = monotonicNanos;
+        }
+        offsetNanos = logNanos - target;
     }
 
-    private void logJump(long jump) {
-        if (Math.abs(jump) >= JUMP_NANOS) {
-            warnings.accept("the wall clock jumped " + (jump > 0 ? "forward" : "back") + " by "
-                    + seconds(Math.abs(jump)) + " while this node leads: the log's clock does not jump, it runs up to"
-                    + " a tenth " + (jump > 0 ? "faster" : "slower") + " until they agree");
+    /** The sign of an offset that is too large to slew; otherwise 0. */
+    private static int direction(long offset) {
+        return Math.abs(offset) > SKEW_NANOS_MAX ? Long.signum(offset) : 0;
+    }
+
+    /** Whether this leader should end its term, so that the next term sets the clock. To be called about once a second. */
+    public synchronized boolean isStepDue() {
+        return direction(readOffset()) != 0 && monotonicNanos - offsetSinceNanos >= stepDelayNanos();
+    }
+
+    private long readOffset() {
+        now();
+        return source == Source.LOCAL ? offsetNanos : 0;
+    }
+
+    /** A step forward is expected if the term began without an agreed time, or with a step back, as after a boot without a hardware clock. */
+    private long stepDelayNanos() {
+        return offsetNanos > 0 || !wasAgreed || setBackNanos > 0 ? STEP_DELAY_NANOS : FORWARD_STEP_DELAY_NANOS;
+    }
+
+    public synchronized Status status() {
+        WallClocks clocks = wall.get();
+        long ofNode = clocks.ownNanos() - clocks.clamp(clocks.ownNanos());
+        long ofLog = readOffset();
+        String problem = "";
+        if (direction(ofLog) != 0) {
+            problem = "the log's clock is " + describe(ofLog)
+                    + " the wall clock, and is set to it when that has lasted for " + seconds(stepDelayNanos());
+        } else if (direction(ofNode) != 0) {
+            problem = "the clock of this node is " + describe(ofNode) + " the clocks of the majority";
+        } else if (clocks.isMajorityKnown() && spreadOf(clocks) > SKEW_NANOS_MAX) {
+            problem = "the clocks of the nodes differ by " + seconds(spreadOf(clocks)) + ", and no majority agrees";
+        } else if (source == Source.LOCAL && setBackNanos > 0 && monotonicNanos - begunNanos < WARNING_NANOS) {
+            problem = "the log's clock was set back by " + seconds(setBackNanos)
+                    + " to the wall clock, and earlier messages keep their timestamps";
         }
+        return new Status(ofNode, ofLog, problem.isEmpty() ? "" : problem + REMEDY);
+    }
+
+    private static long spreadOf(WallClocks clocks) {
+        return clocks.latestNanos() - clocks.earliestNanos();
+    }
+
+    private static String describe(long offset) {
+        return seconds(Math.abs(offset)) + (offset > 0 ? " ahead of" : " behind");
     }
 
     private static String seconds(long nanos) {
-        return nanos / NANOS_PER_SECOND + " s";
+        return TimeUnit.NANOSECONDS.toSeconds(nanos) + " s";
     }
 }

@@ -4,16 +4,16 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.CheckpointSource;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What a replica is built from.
  *
  * @param directory holds {@code db}, {@code install} and {@code serve}; Ratis' own storage must be elsewhere
  * @param encryption of the log and the database
- * @param clock the wall clock, of this node or of several: where the log's clock begins when this node begins to lead,
+ * @param clock the wall clocks of the nodes: where the log's clock begins when this node begins to lead,
  *     and what it is drawn toward
  * @param nanoTime measures intervals, and drives the log's clock
  * @param isDiskLow whether the log should leave as much of the disk free as it can; asked on the apply thread
@@ -24,7 +24,7 @@ public record ReplicaSetup(
         StoreSettings store,
         LogBudget log,
         Encryption encryption,
-        InstantSource clock,
+        Supplier<WallClocks> clock,
         LongSupplier nanoTime,
         RoleListener role,
         CheckpointSource checkpoints,

@@ -137,6 +137,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         latestSnapshot = DatabaseSnapshot.at(position);
         opened.runs().fetchFrom(tieredStorage);
         replica = opened;
+        clock.observe(opened.clockNanos(), /* isRecent= */ false);
         setup.role().onReplicaEvent(new ReplicaEvent.Opened());
         setup.role().onApplied();
         log.info("opened the database at term {} index {}", position.term(), position.index());
@@ -241,8 +242,8 @@ public final class StanchionStateMachine extends BaseStateMachine {
             applied.events().forEach(setup.role()::onReplicaEvent);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             setup.role().onApplied();
-            if (isAnotherLeading) {
-                clock.observe(appliedClockNanos());
+            if (leadingTerm == NOT_LEADING) {
+                clock.observe(appliedClockNanos(), isAnotherLeading);
             }
             if (leadingTerm == entry.getTerm() && !applied.effects().isEmpty()) {
                 setup.role().onEffects(entry.getTerm(), applied.effects());
@@ -447,13 +448,17 @@ public final class StanchionStateMachine extends BaseStateMachine {
         return clock.now();
     }
 
+    public LogClock clock() {
+        return clock;
+    }
+
     /** The feature level of the cluster, as far as this replica has applied. The current level may be higher, never lower. */
     public int featureLevel() {
         Replica running = replica;
         return running == null ? FeatureLevel.FIRST : running.featureLevel();
     }
 
-    /** The timestamp of the last applied entry, in Unix nanoseconds. It never goes back. Any thread. */
+    /** The timestamp of the last applied entry, in Unix nanoseconds. Any thread. */
     public long appliedClockNanos() {
         Replica running = replica;
         return running == null ? 0 : running.clockNanos();

@@ -207,10 +207,7 @@ public final class RunStore implements RunIndex, MessageReader {
         return written != null || recent == null ? written : summary(recent);
     }
 
-    /**
-     * Trimming by age finds the run among the next few runs. Otherwise: timestamps never go back within a channel, so
-     * use a binary search.
-     */
+    /** Looks among the next few runs, and then with a binary search. */
     private @Nullable Run writtenSince(StoredChannel channel, long channelId, long from, long to, long timestampNanos) {
         long low = from;
         for (Run run : from > to ? List.<Run>of() : writtenFrom(channel, channelId, from)) {

@@ -93,8 +93,9 @@ public final class ObjectCollector {
 
     private void onRecorded(Tiers.RecordedObject object) throws IOException {
         ObjectId id = object.id();
-        boolean isExpired =
-                object.releasedNanos() != 0 && context.clockNanos().getAsLong() - object.releasedNanos() >= graceNanos;
+        long now = context.clockNanos().getAsLong();
+        boolean isReleased = object.releasedNanos() != 0 && object.releasedNanos() <= now;
+        boolean isExpired = isReleased && now - object.releasedNanos() >= graceNanos;
         if (isExpired && (id.owner() != owner || tryDelete(id.key()))) {
             context.metrics().deletedObjects.addAndGet(id.owner() == owner ? 1 : 0);
             release(id);
@@ -106,7 +107,7 @@ public final class ObjectCollector {
         inherited += id.owner() == owner ? 0 : 1;
         if (isExpected(object)) {
             unlisted[slotOf(id)]++;
-        } else if (!object.isNeeded() && object.releasedNanos() == 0) {
+        } else if (!object.isNeeded() && !isReleased) {
             release(id);
         }
     }

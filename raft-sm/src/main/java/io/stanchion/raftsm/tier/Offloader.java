@@ -11,6 +11,7 @@ import io.stanchion.raftsm.command.Offload;
 import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.limits.TierPolicy;
 import io.stanchion.raftsm.model.row.ChangeSet.PutRun;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.store.ObjectPacker;
 import io.stanchion.raftsm.store.TierReader;
 import java.io.IOException;
@@ -234,6 +235,9 @@ public final class Offloader {
         long gatherNanos = Math.min(ageNanos, GATHER_NANOS_MAX);
         long untilNanos = now - ageNanos;
         long oldest = store.timestampNanos(channelId, firstLocal(channelId)).orElse(now);
+        if (oldest > now + ClockSteps.SKEW_NANOS_MAX) {
+            return Long.MAX_VALUE; // a wrong timestamp must not keep all later messages on the disk
+        }
         boolean isDue = oldest <= untilNanos - gatherNanos;
         ageChecks.put(channelId, now + gatherNanos - (isDue || oldest > untilNanos ? 0 : untilNanos - oldest));
         return isDue ? untilNanos : Long.MIN_VALUE;

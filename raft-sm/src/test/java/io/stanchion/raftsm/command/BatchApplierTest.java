@@ -206,12 +206,13 @@ final class BatchApplierTest {
     }
 
     @Test
-    void shouldNeverTurnTheClockBack() {
+    void shouldSetTheClockBackOnlyWithTheFirstEntryOfATerm() {
         BatchApplier.apply(1, 1, batch(7, 1, TICK).toBuilder().setTimeNanos(50).build(), state);
         BatchApplier.apply(2, 2, batch(7, 2, TICK).toBuilder().setTimeNanos(40).build(), state);
-        BatchApplier.apply(2, 3, batch(7, 3, TICK).toBuilder().setTimeNanos(-1).build(), state);
+        BatchApplier.apply(2, 3, batch(7, 3, TICK).toBuilder().setTimeNanos(30).build(), state);
+        BatchApplier.apply(3, 4, batch(7, 4, TICK).toBuilder().setTimeNanos(-1).build(), state);
 
-        assertThat(state.clockNanos()).isEqualTo(50);
+        assertThat(state.clockNanos()).isEqualTo(40);
     }
 
     @Test

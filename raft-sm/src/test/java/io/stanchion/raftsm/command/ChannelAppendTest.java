@@ -77,6 +77,19 @@ final class ChannelAppendTest {
         assertThat(publish(CONN_ID, "", OLD)).isEqualTo(Refusal.Code.NONE);
     }
 
+    @Test
+    void shouldKeepFencingAfterTheClockOfTheLogWasSetBack() {
+        long corrected = now;
+        long ahead = state.advanceClock(1, now + 100 * PublishFence.TTL_NANOS);
+        now = ahead;
+        publish(CONN_ID, "", ahead);
+        now = state.advanceClock(2, corrected + 1);
+
+        assertThat(publish(CONN_ID, "", ahead)).isEqualTo(Refusal.Code.NONE);
+        assertThat(publish(CONN_ID, "", NEW)).isEqualTo(Refusal.Code.NONE);
+        assertThat(publish(CONN_ID, "", OLD)).isEqualTo(Refusal.Code.OVERTAKEN);
+    }
+
     private void open(String clientId, ByteString connId) {
         SessionRecord session = SessionRecord.newBuilder()
                 .setClientId(clientId)

@@ -287,7 +287,7 @@ class StateMachineIT {
             agree(group);
             group.stop(first);
 
-            group.clockNanos.set(5); // a clock that is behind: the log's never goes back
+            group.clockNanos.set(5); // a second behind, which is too little for a step back
             TestNode second = group.awaitLeader();
             assertThat(second.role.leader.get()).isNotEmpty();
             group.submit(batches.publish("alice", "orders", text("of the second")));

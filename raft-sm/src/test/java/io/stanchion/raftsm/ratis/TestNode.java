@@ -87,7 +87,7 @@ final class TestNode {
                 StoreSettings.defaults(),
                 budget,
                 encryption,
-                () -> Instant.ofEpochSecond(0, clockNanos.get()),
+                () -> WallClocks.ofSingleNode(Instant.ofEpochSecond(0, clockNanos.get())),
                 monotonicNanos::get,
                 role,
                 source,

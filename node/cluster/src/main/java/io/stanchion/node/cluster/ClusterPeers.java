@@ -31,6 +31,7 @@ import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.model.version.FeatureLevel;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.ratis.WallClocks;
 import io.stanchion.raftsm.store.CheckpointSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -318,9 +319,9 @@ public final class ClusterPeers
         return mesh.connectedPeers();
     }
 
-    /** The known wall clock times of the other nodes, in Unix nanoseconds. */
-    public List<Long> clocks() {
-        return mesh.clocks().now();
+    /** The wall clocks of this node and its peers. The leader calls this for each log entry and each ack. */
+    public WallClocks clocks() {
+        return new WallClocks(Instant.now(), mesh.clocks().now(), size());
     }
 
     /** How many other nodes there are in the group. */

@@ -60,7 +60,7 @@ public final class DrainBarrier implements ReconnectCoordinator {
         this.nextNumber = new AtomicLong(firstNumber);
     }
 
-    /** The group's clock may go back, and the log's does not. So a new connection does not look older than those that have published. */
+    /** The group's clock may go back, and within a term the log's does not. So a new connection does not look older than those that have published. */
     @Override
     public long nowNanos() {
         return Math.max(ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant()), appliedNanos.getAsLong());

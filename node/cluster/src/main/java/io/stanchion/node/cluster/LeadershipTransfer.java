@@ -94,6 +94,21 @@ final class LeadershipTransfer {
         return RaftPeerIds.nodeId(transferee);
     }
 
+    /** Transfers leadership. A node without other members steps down instead, and elects itself again. */
+    void endTerm() throws IOException {
+        if (RatisAdminClient.leading(node).getRaftConf().getCurrentPeers().size() > 1) {
+            transfer("");
+        } else {
+            RatisAdminClient.await(request(null), transferMillis(), "this node did not step down in time");
+        }
+    }
+
+    /** @param transferee null to step down */
+    private CompletableFuture<RaftClientReply> request(@Nullable RaftPeerId transferee) throws IOException {
+        return node.ask((server, origin) -> server.transferLeadershipAsync(new TransferLeadershipRequest(
+                origin.client(), origin.server(), origin.group(), origin.callId(), transferee, transferMillis())));
+    }
+
     /** Writes pause during a transfer, so the transferee must be reachable and nearly caught up. */
     private void requireAbleToLead(RaftServer.Division running, String nodeId) throws IOException {
         requireHeard(FollowerStates.of(node, running).contactWith(nodeId), nodeId, "it cannot lead");
@@ -152,16 +167,7 @@ final class LeadershipTransfer {
 
     private void transferTo(RaftServer.Division running, RaftPeerId transferee) throws IOException {
         long began = System.nanoTime();
-        awaitTransferee(
-                running,
-                transferee,
-                node.ask((server, origin) -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        origin.client(),
-                        origin.server(),
-                        origin.group(),
-                        origin.callId(),
-                        transferee,
-                        transferMillis()))));
+        awaitTransferee(running, transferee, request(transferee));
         node.onLeadershipTransferred();
         log.info("transferred leadership to={} millis={}", transferee, (System.nanoTime() - began) / 1_000_000);
     }

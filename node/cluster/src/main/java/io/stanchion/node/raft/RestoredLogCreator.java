@@ -11,10 +11,11 @@ import io.stanchion.raftsm.ratis.LogBudget;
 import io.stanchion.raftsm.ratis.ReplicaSetup;
 import io.stanchion.raftsm.ratis.RoleListener;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.raftsm.ratis.WallClocks;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
-import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class RestoredLogCreator {
                 StoreSettings.defaults(),
                 LogBudget.defaults(),
                 encryption,
-                Clock.systemUTC(),
+                () -> WallClocks.ofSingleNode(Instant.now()),
                 System::nanoTime,
                 listener,
                 (nodeId, atLeastIndex, target) -> {

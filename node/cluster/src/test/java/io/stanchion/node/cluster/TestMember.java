@@ -26,14 +26,15 @@ import io.stanchion.raftsm.ratis.LogBudget;
 import io.stanchion.raftsm.ratis.ReplicaSetup;
 import io.stanchion.raftsm.ratis.RoleListener;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
+import io.stanchion.raftsm.ratis.WallClocks;
 import io.stanchion.raftsm.store.Checkpoint;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +108,7 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
                 StoreSettings.defaults(),
                 budget,
                 Encryption.off(),
-                Clock.systemUTC(),
+                () -> WallClocks.ofSingleNode(Instant.now()),
                 System::nanoTime,
                 this,
                 new StaleCheckpointGuard(this::pull, this, data, this),

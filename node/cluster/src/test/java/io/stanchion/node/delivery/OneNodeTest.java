@@ -47,6 +47,7 @@ import io.stanchion.proto.stan.SubscriptionRequest;
 import io.stanchion.proto.stan.SubscriptionResponse;
 import io.stanchion.proto.stan.UnsubscribeRequest;
 import io.stanchion.raftsm.ratis.LogClock;
+import io.stanchion.raftsm.ratis.WallClocks;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,11 +67,10 @@ class OneNodeTest {
     private final List<byte[]> wire = new ArrayList<>();
     private final List<MsgProto> received = new ArrayList<>();
     private final List<String> order = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
     private long wallNanos = 1_700_000_000L * SECOND;
     private long monotonicNanos;
-    private final LogClock clock =
-            new LogClock(() -> Instant.ofEpochSecond(0, wallNanos), () -> monotonicNanos, warnings::add);
+    private final LogClock clock = new LogClock(
+            () -> WallClocks.ofSingleNode(Instant.ofEpochSecond(0, wallNanos)), () -> monotonicNanos, warning -> {});
     private final MemoryMachine machine = new MemoryMachine(clock::now);
     private final List<Runnable> due = new ArrayList<>();
     private final Timers timers = (delayMillis, task) -> {
@@ -199,7 +199,7 @@ class OneNodeTest {
         assertThat(received).as("a tenth earlier").hasSize(2);
         passSecondBySecond(1);
         assertThat(received).extracting(MsgProto::getRedeliveryCount).containsExactly(0, 1, 2);
-        assertThat(warnings).as("one per jump").hasSize(2);
+        assertThat(clock.status().warning()).contains("behind the wall clock");
     }
 
     @Test

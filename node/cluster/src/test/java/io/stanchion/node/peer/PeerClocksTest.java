@@ -2,8 +2,8 @@ package io.stanchion.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.raftsm.ratis.LogClock;
+import io.stanchion.raftsm.ratis.WallClocks;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -55,10 +55,11 @@ class PeerClocksTest {
     @Test
     void shouldLetTheLogCatchUpAfterALateFirstReport() {
         reportAfterASecond(-27 * MILLISECOND);
-        MajorityClock majority =
-                new MajorityClock(() -> Instant.ofEpochSecond(0, START + elapsed), clocks::now, () -> 2);
-        LogClock log = new LogClock(majority, () -> elapsed, warning -> {});
-        log.begin(0);
+        LogClock log = new LogClock(
+                () -> new WallClocks(Instant.ofEpochSecond(0, START + elapsed), clocks.now(), 2),
+                () -> elapsed,
+                warning -> {});
+        log.begin(START);
         long before = log.now();
 
         reportAfterASecond(0);

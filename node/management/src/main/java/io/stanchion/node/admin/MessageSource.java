@@ -70,18 +70,22 @@ sealed interface MessageSource {
 
         @Override
         public long firstSince(long timestampNanos) {
-            long low = first();
-            long high = last() + 1;
+            return channel.clockSteps().firstSince(first(), last(), timestampNanos, this::search);
+        }
+
+        private long search(long from, long to, long timestampNanos) {
+            long low = from;
+            long high = to + 1;
             while (low < high) {
                 long middle = low + (high - low) / 2;
                 long stored = channel.deleted().nextAbsent(middle);
-                if (stored <= last() && reader.timestampOf(id(), stored) < timestampNanos) {
+                if (stored <= to && reader.timestampOf(id(), stored) < timestampNanos) {
                     low = middle + 1;
                 } else {
                     high = middle;
                 }
             }
-            return low;
+            return channel.deleted().nextAbsent(low);
         }
     }
 }

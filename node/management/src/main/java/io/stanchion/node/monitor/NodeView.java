@@ -21,6 +21,7 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.ratis.LogClock;
 import io.stanchion.raftsm.store.FetchStats;
 import io.stanchion.raftsm.tier.TierMetrics;
 import java.time.Instant;
@@ -73,6 +74,8 @@ public interface NodeView {
 
     /** The warning that another cluster has the same ID; empty if there is none. */
     String secondCluster();
+
+    LogClock.Status clock();
 
     /** Empty unless this node leads and has an SQL database. */
     Optional<SqlStatus> sql();

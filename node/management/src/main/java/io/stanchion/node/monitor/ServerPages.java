@@ -123,6 +123,7 @@ final class ServerPages {
         String disagreement = node.comparison().disagreement();
         // It is unknown which replica is wrong, so clients may use this one.
         String problem = disagreement.isEmpty() ? node.secondCluster() : disagreement;
+        problem = problem.isEmpty() ? node.clock().warning() : problem;
         return problem.isEmpty() ? liveness() : warning(problem);
     }
 

@@ -9,6 +9,7 @@ import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.store.MessageReader;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ class MessageSearchTest {
                         ChannelLimits.NONE,
                         OwnLimitsProto.getDefaultInstance(),
                         deleted,
+                        ClockSteps.NONE,
                         ""),
                 reader);
     }

@@ -15,6 +15,7 @@ import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.digest.ComparisonStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.ratis.LogClock;
 import io.stanchion.raftsm.store.FetchStats;
 import java.time.Instant;
 import java.util.List;
@@ -137,6 +138,11 @@ class HealthyNode implements NodeView {
     @Override
     public boolean isDiskShort() {
         return false;
+    }
+
+    @Override
+    public LogClock.Status clock() {
+        return LogClock.Status.OK;
     }
 
     @Override

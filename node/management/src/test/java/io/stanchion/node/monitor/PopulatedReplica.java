@@ -13,6 +13,7 @@ import io.stanchion.raftsm.model.limits.ChannelPattern;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
@@ -40,6 +41,7 @@ final class PopulatedReplica implements ReplicaView {
                     ChannelLimits.NONE,
                     OwnLimitsProto.getDefaultInstance(),
                     SequenceRanges.EMPTY,
+                    ClockSteps.NONE,
                     ""),
             new ChannelStatus(
                     2,
@@ -53,6 +55,7 @@ final class PopulatedReplica implements ReplicaView {
                     new ChannelLimits(0, 5, 0, 0, 0),
                     OWN_LIMITS,
                     SequenceRanges.EMPTY,
+                    ClockSteps.NONE,
                     ""));
     private static final List<SessionStatus> SESSIONS =
             List.of(new SessionStatus("alice", 1, "hb.alice", 1, 0), new SessionStatus("bob", 2, "hb.bob", 0, 0));

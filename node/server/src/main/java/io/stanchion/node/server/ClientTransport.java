@@ -11,14 +11,12 @@ import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.DrainBarrier;
-import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.delivery.AccountBuses;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.raft.ProposalMemoryQuota;
 import io.stanchion.proto.QualifiedName;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +90,7 @@ final class ClientTransport {
                 peers,
                 nodeId -> peers.stats(nodeId).stopping(),
                 gateway.drainingPublishers()::drained,
-                new MajorityClock(Clock.systemUTC(), peers::clocks, peers::size),
+                () -> peers.clocks().estimate(),
                 node.replica().machine()::appliedClockNanos,
                 node.timers(),
                 node.firstFrameNumber());

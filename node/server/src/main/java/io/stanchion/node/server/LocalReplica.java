@@ -2,7 +2,6 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.admin.ImportClientGate;
 import io.stanchion.node.cluster.ClusterPeers;
-import io.stanchion.node.cluster.MajorityClock;
 import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.cluster.StaleCheckpointGuard;
 import io.stanchion.node.config.NodeConfig;
@@ -16,7 +15,6 @@ import io.stanchion.raftsm.ratis.LogBudget;
 import io.stanchion.raftsm.ratis.ReplicaSetup;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import io.stanchion.raftsm.store.StoreSettings;
-import java.time.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -56,7 +54,7 @@ record LocalReplica(
                 StoreSettings.defaults(),
                 budget,
                 storage.encryption(),
-                new MajorityClock(Clock.systemUTC(), links::clocks, links::size),
+                links::clocks,
                 System::nanoTime,
                 reports,
                 new StaleCheckpointGuard(links.checkpoints(), links, storage.data(), reports),

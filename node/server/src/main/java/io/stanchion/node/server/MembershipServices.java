@@ -4,6 +4,7 @@ import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.node.admin.AdminService;
 import io.stanchion.node.cluster.AdminAddressFile;
+import io.stanchion.node.cluster.ClockMonitor;
 import io.stanchion.node.cluster.ClusterMemoryBudget;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.ClusterRebuilder;
@@ -158,6 +159,7 @@ final class MembershipServices {
         if (!config.cluster().isStandalone()) {
             everySecond("watching for a lost majority", unlessClosing(rebuilder::poll));
         }
+        everySecond("broadcasting the time", links::broadcastTime);
         if (discovery.isOn()) {
             FailureLoggingTask.schedule(timers, "discovery", discovery::poll, 0, Discovery.POLL_MILLIS);
         }
@@ -201,10 +203,11 @@ final class MembershipServices {
             if (config.streaming().disk().truncatesCorruptTail()) {
                 data.log().allowCuttingDamagedTail();
             }
-            replica.raft()
-                    .start(
-                            membership.mayVote(),
-                            loss -> quarantine.quarantineNow(String.valueOf(loss.getMessage()), loss));
+            boolean mayVote = membership.mayVote();
+            if (mayVote) {
+                ClockMonitor.awaitMajority(links::clocks);
+            }
+            replica.raft().start(mayVote, loss -> quarantine.quarantineNow(String.valueOf(loss.getMessage()), loss));
         } catch (IOException | RuntimeException e) {
             String reason = CorruptDataException.reasonIn(e);
             if (reason.isEmpty()) {
@@ -238,7 +241,9 @@ final class MembershipServices {
         everySecond("watching the space of the group", space::poll);
         everySecond("watching the members", newQuorumMonitor());
         everySecond("watching the versions of the members", level::poll);
-        everySecond("broadcasting the time", links::broadcastTime);
+        everySecond(
+                "watching the clocks",
+                unlessClosing(new ClockMonitor(replica.machine().clock(), replica.raft())::poll));
         everySecond("comparing replicas", comparison::tick);
         FailureLoggingTask.daily(
                 timers, "watching certificates", () -> links.tls().warnOfExpiry(Instant.now()));
@@ -329,7 +334,8 @@ final class MembershipServices {
     String warning() {
         String alarm = quarantine.alarm();
         String ofData = alarm.isEmpty() ? comparison.status().disagreement() : alarm;
-        return ofData.isEmpty() ? discovery().warning() : ofData;
+        String ofCluster = ofData.isEmpty() ? discovery().warning() : ofData;
+        return ofCluster.isEmpty() ? replica.machine().clock().status().warning() : ofCluster;
     }
 
     ReplicaComparison comparison() {

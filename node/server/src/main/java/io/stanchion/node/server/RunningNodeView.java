@@ -28,6 +28,7 @@ import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.node.storage.DirectorySize;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.ratis.LogClock;
 import io.stanchion.raftsm.store.FetchStats;
 import io.stanchion.raftsm.tier.TierMetrics;
 import java.time.Instant;
@@ -143,6 +144,11 @@ record RunningNodeView(
     @Override
     public boolean isDiskShort() {
         return member.disk().isShort();
+    }
+
+    @Override
+    public LogClock.Status clock() {
+        return local.machine().clock().status();
     }
 
     @Override

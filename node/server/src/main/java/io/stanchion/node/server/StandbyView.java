@@ -19,6 +19,7 @@ import io.stanchion.node.monitor.NodeView;
 import io.stanchion.node.monitor.SqlStatus;
 import io.stanchion.node.peer.PeerStatus;
 import io.stanchion.raftsm.model.view.ReplicaView;
+import io.stanchion.raftsm.ratis.LogClock;
 import io.stanchion.raftsm.ratis.ReplicaReader;
 import io.stanchion.raftsm.store.FetchStats;
 import java.time.Instant;
@@ -101,6 +102,11 @@ record StandbyView(StandbyActivation activation, NatsServer server, AdminConfig 
     @Override
     public boolean isDiskShort() {
         return false;
+    }
+
+    @Override
+    public LogClock.Status clock() {
+        return LogClock.Status.OK;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.model.row.ClockSteps;
 
 /** Delays the messages of a consumer with a rate limit, or with the replay policy {@code original}. Owned by the leader's thread. */
 final class DeliveryPacer {
@@ -47,7 +48,8 @@ final class DeliveryPacer {
         if (nanosPerByte > 0) {
             waitUntilNanos = (long) (fullNanos - Math.max(0, BURST_BYTES - bytes) * nanosPerByte);
         }
-        if (isReplaying && sequence <= replayUntil) {
+        // A timestamp in the future is from a wrong clock, and the pause before it has never happened.
+        if (isReplaying && sequence <= replayUntil && timestampNanos <= nowNanos + ClockSteps.SKEW_NANOS_MAX) {
             waitUntilNanos = Math.max(waitUntilNanos, timestampNanos + replayOffsetNanos);
         }
         return nowNanos >= waitUntilNanos;

@@ -493,4 +493,12 @@ public final class PendingMessages {
         size -= range.size();
         listener.onRemoved(range);
     }
+
+    /** Moves the deadlines that are times. They stay positive, because JetStream marks due messages with 0. */
+    public void moveDeadlines(long byNanos) {
+        for (Range range : takeAll()) {
+            long deadline = range.deadlineNanos();
+            restore(deadline > 0 && deadline < GRANTED ? range.withDeadline(Math.max(1, deadline + byNanos)) : range);
+        }
+    }
 }

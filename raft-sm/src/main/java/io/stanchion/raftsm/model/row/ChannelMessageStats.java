@@ -27,6 +27,7 @@ public final class ChannelMessageStats {
     private long offloadedLast;
     private long offloadedBytes;
     private long lastTimestampNanos;
+    private ClockSteps clockSteps = ClockSteps.NONE;
 
     /** Chained fingerprint of all runs since the chains began, including runs that were deleted since. */
     private long chain;
@@ -52,6 +53,7 @@ public final class ChannelMessageStats {
         offloadedLast = stored.getOffloadedLast();
         addOffloaded(stored.getOffloadedBytes());
         lastTimestampNanos = stored.getLastTimestampNanos();
+        clockSteps = stored.getClockStepsCount() == 0 ? ClockSteps.NONE : new ClockSteps(stored.getClockStepsList());
         chain = stored.getChain();
         firstDrained = first;
         deleted = SequenceRanges.fromPairs(stored.getDeletedList());
@@ -68,6 +70,7 @@ public final class ChannelMessageStats {
                 .setOffloadedBytes(offloadedBytes)
                 .addAllDeleted(deleted.toPairs())
                 .setLastTimestampNanos(lastTimestampNanos)
+                .addAllClockSteps(clockSteps.steps())
                 .setChain(chain);
     }
 
@@ -130,6 +133,29 @@ public final class ChannelMessageStats {
 
     public long lastTimestampNanos() {
         return lastTimestampNanos;
+    }
+
+    public ClockSteps clockSteps() {
+        return clockSteps;
+    }
+
+    /** A new term has moved the log's clock, forward or back. */
+    public void onClockSet(long byNanos, long nowNanos) {
+        if (clockSteps.last() > 0) {
+            clockSteps = clockSteps.afterClockSet(byNanos, nowNanos);
+            row.changed();
+        }
+        if (byNanos < 0) {
+            continueAt(nowNanos, nowNanos);
+        }
+    }
+
+    /** Records a step if the next message, with this timestamp, looks older than the last message. */
+    public void continueAt(long timestampNanos, long nowNanos) {
+        if (timestampNanos < lastTimestampNanos && first <= last) {
+            clockSteps = clockSteps.with(last, timestampNanos, nowNanos);
+            row.changed();
+        }
     }
 
     public ChannelRuns runs() {
@@ -198,6 +224,7 @@ public final class ChannelMessageStats {
         if (newFirst > first) {
             first = newFirst;
             firstTimestampNanos = UNKNOWN;
+            clockSteps = clockSteps.within(first, last);
             runs.onTrimmed(first);
         }
         row.changed();
@@ -227,8 +254,18 @@ public final class ChannelMessageStats {
             deletedCount = deleted.size();
             totals.add(count() - countBefore, -dropped);
             firstTimestampNanos = next <= run.last() ? run.timestampNanos() : UNKNOWN;
+            clockSteps = clockSteps.within(first, last);
             runs.onTrimmed(first);
             row.changed();
+        }
+        return left;
+    }
+
+    /** As {@link #dropBelow}, for the oldest messages up to this time. */
+    public int dropUntil(long nanos, int runsMax) {
+        int left = runsMax;
+        while (left > 0 && first <= last && clockSteps.agingSinceNanos(first, firstTimestampNanos()) <= nanos) {
+            left = dropBelow(runs.runContaining(first).last() + 1, left);
         }
         return left;
     }
@@ -262,6 +299,7 @@ public final class ChannelMessageStats {
         totals.add(from - 1 - last, -dropped);
         bytes -= dropped;
         last = from - 1;
+        clockSteps = clockSteps.within(first, last);
         lastTimestampNanos = first > last ? 0 : runs.runContaining(last).timestampNanos();
         row.changed();
     }
@@ -276,15 +314,36 @@ public final class ChannelMessageStats {
 
     /** The first stored message with this timestamp or a later one; last + 1 if there is none. */
     public long firstSince(long timestampNanos) {
-        if (first > last || timestampNanos > lastTimestampNanos) {
+        return clockSteps.firstSince(first, last, timestampNanos, this::search);
+    }
+
+    private long search(long from, long to, long timestampNanos) {
+        if (to <= clockSteps.last()) {
+            return searchBeforeStep(from, to, timestampNanos);
+        } else if (timestampNanos > lastTimestampNanos) {
             return last + 1;
         }
-        Run run = runs.firstSince(first, timestampNanos);
+        Run run = runs.firstSince(from, timestampNanos);
         if (run == null) {
             throw new IllegalStateException("channel " + channelId + ": nothing since " + timestampNanos
                     + ", but the last message is of " + lastTimestampNanos);
         }
-        return Math.max(first, run.first());
+        return Math.max(from, run.first());
+    }
+
+    /** The search of the store is faster, but among unsorted timestamps its result would depend on the cache of this replica. */
+    private long searchBeforeStep(long from, long to, long timestampNanos) {
+        long low = from;
+        long high = to;
+        while (low <= high) {
+            Run run = runs.runContaining(low + (high - low) / 2);
+            if (run.timestampNanos() >= timestampNanos) {
+                high = run.first() - 1;
+            } else {
+                low = run.last() + 1;
+            }
+        }
+        return low;
     }
 
     public void drainTrims(List<ChangeSet.Trim> trims) {

@@ -80,7 +80,7 @@ public final class LargeMessages {
      */
     public ChunkedData beginUpload(long number, long id, long nowNanos) {
         for (ChunkedData other : List.copyOf(byUpload.values())) {
-            if (other.upload() == number || nowNanos - other.writtenNanos() > ABANDONED_NANOS) {
+            if (other.upload() == number || Math.abs(nowNanos - other.writtenNanos()) > ABANDONED_NANOS) {
                 endUpload(other.upload());
             }
         }

@@ -13,7 +13,7 @@ public interface RunIndex {
 
     /**
      * The first run of this channel at or after {@code fromSequence} with a timestamp of at least
-     * {@code timestampNanos}, or null.
+     * {@code timestampNanos}, or null. The timestamps from that sequence on must be sorted.
      */
     @Nullable
     Run firstRunSince(long channelId, long fromSequence, long timestampNanos);

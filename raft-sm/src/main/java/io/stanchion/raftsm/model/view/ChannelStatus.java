@@ -3,6 +3,7 @@ package io.stanchion.raftsm.model.view;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.row.ClockSteps;
 
 /**
  * A channel at one moment, for monitoring.
@@ -29,4 +30,5 @@ public record ChannelStatus(
         ChannelLimits limits,
         OwnLimitsProto ownLimits,
         SequenceRanges deleted,
+        ClockSteps clockSteps,
         String viewedStream) {}

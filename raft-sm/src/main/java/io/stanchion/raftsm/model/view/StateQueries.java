@@ -130,6 +130,7 @@ public final class StateQueries {
                 channel.limits(),
                 channel.ownLimits(),
                 channel.messages().deleted(),
+                channel.source().messages().clockSteps(),
                 viewed == null ? "" : viewed.config().getName());
     }
 

@@ -21,6 +21,7 @@ import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.limits.ChannelLimits;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -87,7 +88,19 @@ final class StateQueriesTest {
         assertThat(stateQueries().channelsAfter("", 2))
                 .containsExactly(
                         new ChannelStatus(
-                                2, "a", 0, 0, 1, 0, 0, 0, ChannelLimits.NONE, NO_OWN_LIMITS, SequenceRanges.EMPTY, ""),
+                                2,
+                                "a",
+                                0,
+                                0,
+                                1,
+                                0,
+                                0,
+                                0,
+                                ChannelLimits.NONE,
+                                NO_OWN_LIMITS,
+                                SequenceRanges.EMPTY,
+                                ClockSteps.NONE,
+                                ""),
                         new ChannelStatus(
                                 4,
                                 "b",
@@ -100,6 +113,7 @@ final class StateQueriesTest {
                                 ChannelLimits.NONE,
                                 NO_OWN_LIMITS,
                                 SequenceRanges.EMPTY,
+                                ClockSteps.NONE,
                                 ""));
         assertThat(stateQueries().channelsAfter("b", 10))
                 .extracting(ChannelStatus::name)

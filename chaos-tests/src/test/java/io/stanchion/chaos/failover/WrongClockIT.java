@@ -1,0 +1,89 @@
+package io.stanchion.chaos.failover;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.StreamConfiguration;
+import io.stanchion.chaos.cluster.ClusterRequirements;
+import io.stanchion.chaos.cluster.ClusterRequirements.Part;
+import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.cluster.NodeProcess;
+import io.stanchion.chaos.cluster.ProcessCluster;
+import io.stanchion.chaos.workload.Connections;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@InSuite(Suite.FAILOVER)
+class WrongClockIT {
+    private static final long YEAR_DAYS = 365;
+
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void shouldFollowAMajorityOfTheClocksBackAndForwardWithoutARestart(int size) throws Exception {
+        ClusterRequirements needs =
+                ClusterRequirements.of(Part.LIBC, Part.JETSTREAM).ofSize(size);
+        needs.skipReason().ifPresent(Assumptions::abort);
+        try (ProcessCluster cluster = ProcessCluster.startFor(needs, ClusterVariant.PLAIN)) {
+            Connection client =
+                    Connections.open("client", cluster.urlsFrom(cluster.nodes().get(0)));
+            try {
+                JetStreamManagement streams = client.jetStreamManagement(
+                        JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
+                streams.addStream(StreamConfiguration.builder()
+                        .name("S")
+                        .subjects("s")
+                        .maxAge(Duration.ofHours(1))
+                        .build());
+                assertThat(daysAhead(streams)).isZero();
+                if (size > 1) {
+                    electWithAWrongClock(cluster);
+                    assertThat(daysAhead(streams)).isZero();
+                }
+
+                setClocks(cluster, cluster.nodes(), -YEAR_DAYS);
+                await().until(() -> daysAhead(streams) == -YEAR_DAYS);
+                assertThat(cluster.nodes())
+                        .anyMatch(node -> node.monitor().health().contains("was set back"));
+
+                setClocks(cluster, cluster.nodes(), 0);
+                await().until(() -> daysAhead(streams) == 0);
+                assertThat(streams.getStreamInfo("S").getStreamState().getFirstSequence())
+                        .isEqualTo(1);
+                assertThat(cluster.nodes())
+                        .noneMatch(node -> node.monitor().health().contains("clock"));
+            } finally {
+                client.close();
+            }
+        }
+    }
+
+    private static void electWithAWrongClock(ProcessCluster cluster) {
+        NodeProcess wrong = cluster.followersOf(cluster.awaitLeader(TIMEOUT)).get(0);
+        setClocks(cluster, List.of(wrong), YEAR_DAYS);
+        await().until(() -> wrong.monitor().health().contains("ahead of the clocks of the majority"));
+        assertThat(wrong.monitor().metric("stanchion_clock_warning")).hasValue(1);
+        await().until(() -> cluster.tryTransferLeadership(wrong, refusal -> {}));
+    }
+
+    private static void setClocks(ProcessCluster cluster, List<NodeProcess> nodes, long days) {
+        nodes.forEach(
+                node -> cluster.libc().setClock(node, Duration.ofDays(days).toMillis()));
+    }
+
+    /** Publishes a message, and returns the rounded error of its timestamp. */
+    private static long daysAhead(JetStreamManagement streams) throws Exception {
+        long sequence = streams.jetStream().publish("s", new byte[0]).getSeqno();
+        Instant stored = streams.getMessage("S", sequence).getTime().toInstant();
+        return Math.round(Duration.between(Instant.now(), stored).toHours() / 24.0);
+    }
+}
