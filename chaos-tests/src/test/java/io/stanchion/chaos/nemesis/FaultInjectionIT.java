@@ -44,7 +44,7 @@ class FaultInjectionIT {
     private static final long SEED = 11;
 
     @ParameterizedTest
-    @ValueSource(strings = {"partition-leader", "fsync-error-leader"})
+    @ValueSource(strings = {"partition-leader", "three-of-five-return", "fsync-error-leader"})
     void shouldKeepAcknowledgedMessagesThroughAFault(String name) throws Exception {
         assertKeepsMessages(Nemeses.named(name).orElseThrow());
     }

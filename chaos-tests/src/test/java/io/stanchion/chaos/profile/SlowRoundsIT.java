@@ -34,8 +34,7 @@ class SlowRoundsIT {
                         "partition-leader",
                         // A subscriber with a window of one got prefetched messages twice, without the flag.
                         "cpu-starvation-follower"),
-                RoundMatrix.round(
-                        3, ClusterVariant.PLAIN, "power-cut-all", "one-dead-and-reset", "two-of-three-return"),
+                RoundMatrix.round(3, ClusterVariant.PLAIN, "power-cut-all", "one-dead-and-reset"),
                 RoundMatrix.round(4, ClusterVariant.PLAIN, "kill-minority-of-five"));
     }
 
