@@ -7,10 +7,10 @@ import io.stanchion.proto.admin.ClientInfo;
 import io.stanchion.proto.admin.ConsumerInfo;
 import io.stanchion.proto.admin.ListRequest;
 import io.stanchion.proto.admin.PeekRequest;
+import io.stanchion.proto.admin.SearchRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** The read-only requests from which a {@link DryRun} is made. */
 final class DryRunQueries {
@@ -70,35 +70,30 @@ final class DryRunQueries {
             return last + 1;
         }
         // If JetStream has deleted the last message, this time is too early. Then fewer messages count as old.
-        long now = timeOf(channel, 0).orElse(0) + channel.getLastMessageMillis();
+        long now = newestTimeOf(channel) + channel.getLastMessageMillis();
         return firstSince(channel, now - ageMillis + 1);
     }
 
     /** The sequence of the first message that was stored at that Unix time or later; of the next message if there is none. */
     long firstSince(ChannelInfo channel, long timeMillis) throws IOException {
-        long low = firstSequence(channel);
-        long high = channel.getLastSequence() + 1;
-        while (low < high) {
-            long middle = low + (high - low) / 2;
-            if (timeOf(channel, middle).orElse(Long.MAX_VALUE) < timeMillis) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        AdminReply reply = cluster.ask(AdminRequest.newBuilder()
+                .setSearch(SearchRequest.newBuilder()
+                        .setChannel(channel.getName())
+                        .setSinceTimeMillis(Math.max(0, timeMillis))
+                        .setOldestFirst(true)
+                        .setCount(1)
+                        .setBytes(1)));
+        long found = reply.getMessagesCount() > 0 ? reply.getMessages(0).getSequence() : reply.getNextSequence();
+        return found == 0 ? channel.getLastSequence() + 1 : Math.min(found, channel.getLastSequence() + 1);
     }
 
-    /** The time of the first message from this sequence on, or for 0 of the newest message; empty if there is none. */
-    private OptionalLong timeOf(ChannelInfo channel, long sequence) throws IOException {
+    /** 0 without messages. */
+    private long newestTimeOf(ChannelInfo channel) throws IOException {
         AdminReply reply = cluster.ask(AdminRequest.newBuilder()
                 .setPeek(PeekRequest.newBuilder()
                         .setChannel(channel.getName())
-                        .setFrom(sequence)
                         .setCount(1)
                         .setBytes(1)));
-        return reply.getMessagesCount() == 0
-                ? OptionalLong.empty()
-                : OptionalLong.of(reply.getMessages(0).getTimeMillis());
+        return reply.getMessagesCount() == 0 ? 0 : reply.getMessages(0).getTimeMillis();
     }
 }

@@ -27,7 +27,7 @@ class DryRunTest {
             .build();
 
     private static AdminReply answer(AdminRequest.Builder question) {
-        long from = question.getPeek().getFrom();
+        long from = sequenceOf(question);
         return AdminReply.newBuilder()
                 .addChannels(ORDERS)
                 .addConsumers(ConsumerInfo.newBuilder()
@@ -35,8 +35,16 @@ class DryRunTest {
                         .setDurableName("archive")
                         .setConsumerId(3)
                         .addMembers(MemberInfo.newBuilder().setClientId("w")))
-                .addMessages(StoredMessage.newBuilder().setTimeMillis(1_000 * (from == 0 ? 110 : from)))
+                .addMessages(
+                        StoredMessage.newBuilder().setSequence(from).setTimeMillis(1_000 * (from == 0 ? 110 : from)))
                 .build();
+    }
+
+    /** The message that a search by time finds; 0 for a peek at the newest message. */
+    private static long sequenceOf(AdminRequest.Builder question) {
+        return question.hasSearch()
+                ? Math.max(ORDERS.getFirstSequence(), (question.getSearch().getSinceTimeMillis() + 999) / 1_000)
+                : 0;
     }
 
     private static DryRun purge(PurgeRequest.Builder purge) throws IOException {
@@ -78,11 +86,14 @@ class DryRunTest {
     private static AdminReply answerWithGaps(AdminRequest.Builder question) {
         AdminReply.Builder reply =
                 answer(question).toBuilder().setChannels(0, ORDERS.toBuilder().setMessages(8));
-        long from = question.getPeek().getFrom();
+        long from = sequenceOf(question);
         return (from > 20
                         ? reply.clearMessages()
                         : reply.setMessages(
-                                0, StoredMessage.newBuilder().setTimeMillis(1_000 * (from == 0 ? 20 : from))))
+                                0,
+                                StoredMessage.newBuilder()
+                                        .setSequence(from)
+                                        .setTimeMillis(1_000 * (from == 0 ? 20 : from))))
                 .build();
     }
 
