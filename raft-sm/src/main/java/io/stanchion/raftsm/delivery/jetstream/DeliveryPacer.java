@@ -2,7 +2,6 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
-import io.stanchion.raftsm.model.row.ClockSteps;
 
 /** Delays the messages of a consumer with a rate limit, or with the replay policy {@code original}. Owned by the leader's thread. */
 final class DeliveryPacer {
@@ -49,7 +48,7 @@ final class DeliveryPacer {
             waitUntilNanos = (long) (fullNanos - Math.max(0, BURST_BYTES - bytes) * nanosPerByte);
         }
         // A timestamp in the future is from a wrong clock, and the pause before it has never happened.
-        if (isReplaying && sequence <= replayUntil && timestampNanos <= nowNanos + ClockSteps.SKEW_NANOS_MAX) {
+        if (isReplaying && sequence <= replayUntil && timestampNanos <= nowNanos) {
             waitUntilNanos = Math.max(waitUntilNanos, timestampNanos + replayOffsetNanos);
         }
         return nowNanos >= waitUntilNanos;
