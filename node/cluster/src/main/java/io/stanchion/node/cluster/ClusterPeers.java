@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.link.NodeMetadata;
@@ -382,6 +383,10 @@ public final class ClusterPeers
     @Override
     public PeerStateReply exchangeWatermark(String nodeId, String directoryId, Watermark own) throws IOException {
         return calls.exchangeWatermark(nodeId, directoryId, own);
+    }
+
+    void sendConfiguration(String nodeId, String directoryId, ByteString entry) throws IOException {
+        calls.sendConfiguration(nodeId, directoryId, entry);
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.stanchion.proto.peer.LogReport;
 import io.stanchion.proto.peer.PeerStateReply;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
-import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,6 @@ public final class ClusterRebuilder {
     private final VoterAdmission.Peers peers;
     private final Predicate<GroupMember> isDiscoveredEmpty;
     private final Consumer<String> restart;
-    private final AtomicBoolean isAsking = new AtomicBoolean();
     private final AtomicBoolean isRestartDue = new AtomicBoolean();
     private volatile String advice = "";
 
@@ -58,14 +56,14 @@ public final class ClusterRebuilder {
         return raft.knowsLeader() ? "" : advice;
     }
 
-    /** To be called once a second. Does not block. */
+    /** To be called once a second. Blocks while it asks the other members. */
     public void poll() {
         if (isRestartDue.getAndSet(false)) {
             restart.accept("an operator rebuilds the cluster from this node");
         } else if (raft.knowsLeader()) {
             advice = "";
-        } else if (isAsking.compareAndSet(false, true)) {
-            Threads.startDaemon("ask-members", this::updateAdvice);
+        } else {
+            updateAdvice();
         }
     }
 
@@ -80,8 +78,6 @@ public final class ClusterRebuilder {
             advice = found;
         } catch (IOException notNeeded) {
             advice = "";
-        } finally {
-            isAsking.set(false);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.node.raft.LogReports;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
@@ -25,9 +26,7 @@ final class MembershipMonitor {
     private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
     private static final long ROUND_MILLIS = 1_000;
     private static final int LEADERLESS_ROUNDS = 3;
-
-    /** The only node that reaches the vote floor may have died. The next start takes the floor from the remaining nodes. */
-    private static final long LEADERLESS_NANOS_IN_DOUBT = TimeUnit.SECONDS.toNanos(8);
+    private static final int LEADERLESS_ROUNDS_IN_DOUBT = 30;
 
     private final DataDirectory data;
     private final GroupMember self;
@@ -74,7 +73,7 @@ final class MembershipMonitor {
     void monitor(GroupRole role, Events events) throws IOException, InterruptedException {
         try {
             attendUntilStopped(role, events);
-        } catch (DataDirectoryException e) {
+        } catch (IOException e) {
             if (!stopped.getAsBoolean()) {
                 throw e;
             }
@@ -83,8 +82,7 @@ final class MembershipMonitor {
 
     private void attendUntilStopped(GroupRole role, Events events) throws IOException, InterruptedException {
         int leaderless = 0;
-        long leaderNanos = System.nanoTime();
-        long term = 0; // reported one round later: by then it is on disk
+        long term = 0;
         long committed = -1;
         while (!stopped.getAsBoolean()) {
             for (String other : others.members()) {
@@ -95,22 +93,36 @@ final class MembershipMonitor {
                     reportWatermark(other, term, committed, role, events);
                 }
             }
-            term = role.term();
+            if (role.term() > term) {
+                term = data.log().syncTerm();
+            }
             committed = role.committed();
             if (role.hasLeader()) {
                 leaderless = 0;
-                leaderNanos = System.nanoTime();
                 progress.accept("");
                 role.stepDownIfMoved();
             } else if (++leaderless >= LEADERLESS_ROUNDS && wasRemovedOrMoved(peerProbe.askLeader(), events)) {
                 return;
-            } else if (System.nanoTime() - leaderNanos >= LEADERLESS_NANOS_IN_DOUBT
-                    && !data.marks().doubt().isEmpty()) {
+            } else if (isVoteFloorOutOfReach(leaderless)) {
                 events.onRestartRequired("no node with the entries that this node may have lost was elected");
                 return;
             }
             TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
         }
+    }
+
+    /** The nodes that reach the floor may have died, or be cut off from a majority. The next start takes the floor from the remaining nodes. */
+    private boolean isVoteFloorOutOfReach(int leaderlessRounds) throws DataDirectoryException {
+        if (leaderlessRounds < LEADERLESS_ROUNDS || data.marks().doubt().isEmpty()) {
+            return false;
+        }
+        for (String other : others.members()) {
+            PeerStateReply reply = peerProbe.ask(other);
+            if (reply != null && LogReports.isElectable(reply.getLog(), data.marks())) {
+                return leaderlessRounds >= LEADERLESS_ROUNDS_IN_DOUBT;
+            }
+        }
+        return true;
     }
 
     private void reportWatermark(String other, long term, long committed, GroupRole role, Events events) {

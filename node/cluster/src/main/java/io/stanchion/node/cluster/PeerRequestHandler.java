@@ -37,6 +37,7 @@ public final class PeerRequestHandler implements PeerService {
     private final VoterAdmission membership;
     private final Discovery discovery;
     private final ClusterRebuilder rebuilder;
+    private final ConfigurationRelay relay;
     private final JoinValidator joinValidator;
     private final Supplier<String> notReadyReason;
     private final BooleanSupplier isDiskShort;
@@ -55,6 +56,7 @@ public final class PeerRequestHandler implements PeerService {
             VoterAdmission membership,
             Discovery discovery,
             ClusterRebuilder rebuilder,
+            ConfigurationRelay relay,
             JoinValidator joinValidator,
             PeerWatermarks watermarks,
             Supplier<String> notReadyReason,
@@ -71,6 +73,7 @@ public final class PeerRequestHandler implements PeerService {
         this.membership = membership;
         this.discovery = discovery;
         this.rebuilder = rebuilder;
+        this.relay = relay;
         this.joinValidator = joinValidator;
         this.notReadyReason = notReadyReason;
         this.isDiskShort = isDiskShort;
@@ -122,6 +125,11 @@ public final class PeerRequestHandler implements PeerService {
                 PeerStateReply.newBuilder().setWatermark(watermarks.exchange(nodeId, directoryId, reported));
         raft.matched(nodeId).ifPresent(reply::setMatched);
         return reply.build();
+    }
+
+    @Override
+    public void onConfiguration(String nodeId, ByteString entry) throws IOException {
+        relay.receive(nodeId, entry);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.stanchion.node.cluster;
 import io.stanchion.node.cluster.discovery.Discovery;
 import io.stanchion.node.cluster.discovery.FoundingRule;
 import io.stanchion.node.raft.LogReports;
+import io.stanchion.node.storage.CommittedConfiguration;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.ForcedConfiguration;
@@ -198,6 +199,7 @@ public final class VoterAdmission {
         if (data.stage() == DataDirectory.Stage.REMOVED) {
             throw new RemovedNodeException(data.root());
         }
+        CommittedConfiguration.adoptStaged(data);
         followLog();
         if (autoJoin == null) {
             refuseStandalone();

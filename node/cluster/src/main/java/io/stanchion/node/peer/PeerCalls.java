@@ -83,6 +83,11 @@ public final class PeerCalls implements CheckpointSource {
         return peerState(nodeId, peerStateRequest(directoryId).setWatermark(own).build());
     }
 
+    /** Sends a committed configuration entry. Blocks like {@link #peerState}. */
+    public void sendConfiguration(String nodeId, String directoryId, ByteString entry) throws IOException {
+        peerState(nodeId, peerStateRequest(directoryId).setConfiguration(entry).build());
+    }
+
     private PeerStateRequest.Builder peerStateRequest(String directoryId) {
         return PeerStateRequest.newBuilder()
                 .setProtocol(PeerProtocol.VERSION)

@@ -202,6 +202,9 @@ public final class PeerServer implements AutoCloseable {
             try {
                 PeerStateReply.Builder reply =
                         service.peerState(request.getNodeId(), request.getDirectoryId()).toBuilder();
+                if (!request.getConfiguration().isEmpty()) {
+                    service.onConfiguration(request.getNodeId(), request.getConfiguration());
+                }
                 if (request.hasWatermark()) {
                     reply.mergeFrom(service.exchangeWatermark(
                             request.getNodeId(), request.getDirectoryId(), request.getWatermark()));

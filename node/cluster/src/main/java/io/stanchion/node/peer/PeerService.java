@@ -45,6 +45,9 @@ public interface PeerService {
         return PeerStateReply.getDefaultInstance();
     }
 
+    /** Receives a committed configuration entry from a node that finds no leader. */
+    default void onConfiguration(String nodeId, ByteString entry) throws IOException {}
+
     /** Answers the report of a node that uses auto configuration with that of this node. */
     default NodeReport discover(NodeReport caller) throws IOException {
         return NodeReport.getDefaultInstance();

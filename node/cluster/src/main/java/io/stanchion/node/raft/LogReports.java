@@ -55,6 +55,12 @@ public final class LogReports {
                 .build();
     }
 
+    /** Whether the other node is a possible candidate, and reaches the vote floor of this one. */
+    public static boolean isElectable(LogReport other, RaftLogWatermarks own) {
+        return (other.getState() == LogReport.State.USABLE || other.getState() == LogReport.State.LEADING)
+                && own.mayElect(positionOf(other.getEnd()));
+    }
+
     /** False also if the node has not read its log yet. */
     public static boolean hasNoEntries(LogReport report) {
         return report.hasEnd() && report.getEnd().getTerm() == 0;

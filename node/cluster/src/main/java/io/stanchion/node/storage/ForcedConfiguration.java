@@ -26,7 +26,7 @@ public final class ForcedConfiguration {
 
     /** Takes effect at the next start. Any thread. */
     public void request() throws IOException {
-        AtomicFileWriter.replace(directory().resolve(REQUEST), "");
+        AtomicFileWriter.replace(RaftLogStartupCheck.requireCurrent(data.root()).resolve(REQUEST), "");
     }
 
     public boolean isRequested() throws IOException {
@@ -52,7 +52,7 @@ public final class ForcedConfiguration {
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder()
                         .addPeers(self.toRaft().getRaftPeerProto()))
                 .build();
-        Path directory = directory();
+        Path directory = RaftLogStartupCheck.requireCurrent(data.root());
         data.log().skipToTerm(term);
         List<LogSegmentFile> open = RaftLogStartupCheck.openSegments(data.raft());
         LogSegmentFile last = open.isEmpty() ? LogSegmentFile.createOpen(directory, entry.getIndex()) : open.get(0);
@@ -61,10 +61,5 @@ public final class ForcedConfiguration {
         FileOperations.syncDirectory(directory);
         Files.delete(directory.resolve(REQUEST));
         FileOperations.syncDirectory(directory);
-    }
-
-    private Path directory() throws IOException {
-        return RaftLogStartupCheck.current(data.raft())
-                .orElseThrow(() -> new IOException(data.root() + " has no Raft log"));
     }
 }

@@ -62,7 +62,7 @@ public final class LogSalvage {
      */
     public static void readMessages(Path root, Encryption encryption, MessageSink sink) throws IOException {
         LogMessageExtractor messages = new LogMessageExtractor(encryption);
-        for (LogSegmentFile segment : RaftLogStartupCheck.segments(logOf(root))) {
+        for (LogSegmentFile segment : RaftLogStartupCheck.segments(RaftLogStartupCheck.requireCurrent(root))) {
             segment.readPastDamage((bytes, entry) -> {
                 for (LogMessageExtractor.Published message : messages.read(bytes.parse(entry))) {
                     sink.accept(message);
@@ -81,14 +81,9 @@ public final class LogSalvage {
                 System.currentTimeMillis());
     }
 
-    private static Path logOf(Path root) throws IOException {
-        return RaftLogStartupCheck.current(DataDirectory.logIn(root))
-                .orElseThrow(() -> new IOException(root + " has no Raft log"));
-    }
-
     /** Replaces the log. It is in doubt afterwards, so a member of a cluster gets what is missing from the other nodes. */
     public Result run() throws IOException {
-        Path old = logOf(data.root());
+        Path old = RaftLogStartupCheck.requireCurrent(data.root());
         Path work = data.root().resolve(DIRECTORY_PREFIX + "log" + AtomicFileWriter.NEXT);
         try {
             Directories.delete(work); // of an interrupted attempt

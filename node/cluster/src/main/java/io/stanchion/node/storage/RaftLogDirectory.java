@@ -136,6 +136,14 @@ public final class RaftLogDirectory {
         }
     }
 
+    /** Returns the term that is durable. Ratis replaces its file by a rename, which a power failure can undo. Blocks; any thread. */
+    public long syncTerm() throws IOException {
+        Path directory = RaftLogStartupCheck.requireCurrent(root);
+        long term = RaftLogStartupCheck.term(directory, true);
+        FileOperations.syncDirectory(directory);
+        return term;
+    }
+
     /** Makes this node refuse candidates up to this term, and leaders before it, as if it had voted for itself. Ratis must not be running. */
     public void skipToTerm(long term) throws IOException {
         Path directory = RaftLogStartupCheck.current(raft)

@@ -157,6 +157,11 @@ public final class RaftLogStartupCheck {
                 .findFirst();
     }
 
+    /** As {@link #current}, given a data directory. */
+    static Path requireCurrent(Path root) throws IOException {
+        return current(DataDirectory.logIn(root)).orElseThrow(() -> new IOException(root + " has no Raft log"));
+    }
+
     /** The segments that Ratis no longer writes to. */
     static List<LogSegmentFile> closedSegments(Path raft) throws IOException {
         Optional<Path> current = current(raft);

@@ -6,16 +6,24 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
+import io.stanchion.node.storage.LogFiles;
+import io.stanchion.proto.peer.EntryPosition;
+import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.raftsm.store.LogPosition;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a running node learns from the other members, of them and of itself. */
 @Execution(CONCURRENT)
 class MembershipMonitorIT extends MembershipFixture {
     @Test
     void shouldMeetThoseWhoWereDownAtItsStart() throws Exception {
+        foundsWithout = List.of("c");
         others.node("c").isUp = false;
         VoterAdmission membership = membership("b", "c");
         assertThat(membership.mayVote()).isTrue();
@@ -25,6 +33,28 @@ class MembershipMonitorIT extends MembershipFixture {
         membership.monitorMembers(place, onTurn);
 
         assertThat(data.remember("c", "a second life")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"11, 1", "12, 0"})
+    void shouldRestartOnlyIfNoRemainingNodeReachesItsVoteFloor(long endOfB, int restarts) throws Exception {
+        LogFiles.write(data, 9, 9, List.of("a", "b", "c"));
+        data.close();
+        LogFiles.cutPower(directory);
+        open();
+        data.marks().voteFrom(new LogPosition(1, 12), new LogPosition(1, 9));
+        others.node("b").log = LogReport.newBuilder()
+                .setState(LogReport.State.USABLE)
+                .setEnd(EntryPosition.newBuilder().setTerm(1).setIndex(endOfB))
+                .build();
+        others.node("c").isUp = false;
+        AtomicInteger rounds = new AtomicInteger();
+        place.hasLeader = false;
+        place.onQuestion = () -> stopped = rounds.incrementAndGet() == 3;
+
+        membership("b", "c").monitorMembers(place, onTurn);
+
+        assertThat(turns).hasSize(restarts);
     }
 
     @Test

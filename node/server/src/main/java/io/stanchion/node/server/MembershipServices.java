@@ -8,6 +8,7 @@ import io.stanchion.node.cluster.ClockMonitor;
 import io.stanchion.node.cluster.ClusterMemoryBudget;
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.ClusterRebuilder;
+import io.stanchion.node.cluster.ConfigurationRelay;
 import io.stanchion.node.cluster.ConfiguredMembers;
 import io.stanchion.node.cluster.DiskAlarm;
 import io.stanchion.node.cluster.FeatureLevelUpgrader;
@@ -33,6 +34,7 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DiskSpaceMonitor;
 import io.stanchion.node.storage.Scrubber;
 import io.stanchion.raftsm.ratis.GroupMember;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -65,6 +67,7 @@ final class MembershipServices {
     private final VoterAdmission membership;
     private final Quarantine quarantine;
     private final ClusterRebuilder rebuilder;
+    private final ConfigurationRelay relay;
     private final ReplicaComparison comparison;
     private final FeatureLevelUpgrader level;
     private final SlowLeaderMonitor latencyMonitor;
@@ -90,6 +93,7 @@ final class MembershipServices {
         this.closeStack = closeStack;
         this.disk = storage.space();
         this.watermarks = new PeerWatermarks(data);
+        this.relay = new ConfigurationRelay(data, replica.raft(), links, events::onRestart);
         this.rebuilder = new ClusterRebuilder(
                 data, replica.raft(), links, member -> discovery().hasEmptyNodeFor(member), events::onRestart);
         this.discovery = closeStack.add(
@@ -157,7 +161,11 @@ final class MembershipServices {
         discovery.open();
         links.start(newRequestHandler(healthCheck, admin));
         if (!config.cluster().isStandalone()) {
-            everySecond("watching for a lost majority", unlessClosing(rebuilder::poll));
+            ScheduledExecutorService leaderless = Threads.newScheduler("leaderless");
+            closeStack.add("calls without a leader", leaderless::shutdownNow);
+            FailureLoggingTask.schedule(leaderless, "relaying the members", unlessClosing(relay::poll), 1_000, 1_000);
+            FailureLoggingTask.schedule(
+                    leaderless, "watching for a lost majority", unlessClosing(rebuilder::poll), 1_000, 1_000);
         }
         everySecond("broadcasting the time", links::broadcastTime);
         if (discovery.isOn()) {
@@ -183,6 +191,7 @@ final class MembershipServices {
                 membership,
                 discovery,
                 rebuilder,
+                relay,
                 links.joinValidator(replica.machine()::featureLevel),
                 watermarks,
                 healthCheck::notReadyReason,

@@ -73,6 +73,10 @@ abstract class AutoConfigurationTestBase {
         });
     }
 
+    static void awaitReady(Node... ready) {
+        await().until(() -> Stream.of(ready).allMatch(Node::isReady));
+    }
+
     static void awaitMessages(long count, Node... members) {
         for (Node node : members) {
             await().until(() -> node.monitor().storedMessages(), stored -> stored == count);
@@ -156,7 +160,8 @@ abstract class AutoConfigurationTestBase {
             launch();
         }
 
-        private void launch() throws IOException {
+        /** With the file of the last start. Returns at once. */
+        void launch() throws IOException {
             failure = "";
             server = Stanchion.builder().configFile(file()).listener(this).startAsync();
         }

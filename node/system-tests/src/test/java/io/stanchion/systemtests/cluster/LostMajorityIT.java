@@ -9,7 +9,6 @@ import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
@@ -78,10 +77,6 @@ class LostMajorityIT extends AutoConfigurationTestBase {
 
     private String nameOfC(Listing listing) {
         return listing == Listing.PEERS ? c.name : c.address();
-    }
-
-    private static void awaitReady(Node... ready) {
-        await().until(() -> Stream.of(ready).allMatch(Node::isReady));
     }
 
     private static void awaitState(String text, Node... waiting) {
