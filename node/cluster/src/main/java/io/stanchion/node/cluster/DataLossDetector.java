@@ -58,7 +58,10 @@ final class DataLossDetector {
     private final Duration timeout;
     private final Set<String> asked = new TreeSet<>();
 
-    /** The answers of the last round, by node ID. */
+    /** The calls in flight, by node ID. A slow answer counts in a later round. */
+    private final Map<String, CompletableFuture<Optional<PeerStateReply>>> calls = new TreeMap<>();
+
+    /** The latest answers by node ID, without the nodes whose last call has failed. */
     private final Map<String, PeerStateReply> lastAnswers = new TreeMap<>();
 
     /** Whether an operator has accepted the log as it is. */
@@ -257,12 +260,11 @@ final class DataLossDetector {
     }
 
     /** Whether another node remembers a report of this data directory. Asks every node once. */
-    boolean peersHaveWatermark() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS);
+    boolean peersHaveWatermark() {
         boolean areRemembered = false;
         for (CompletableFuture<Optional<PeerStateReply>> asking :
                 others.all().stream().map(this::ask).toList()) {
-            Optional<PeerStateReply> answer = await(asking, deadline);
+            Optional<PeerStateReply> answer = asking.join();
             answer.ifPresent(others::learn);
             areRemembered |= answer.isPresent() && answer.get().getWatermark().getTerm() > 0;
         }
@@ -281,30 +283,41 @@ final class DataLossDetector {
         return voters.size() / 2 + 1 - (int) present;
     }
 
-    /** Asks all nodes that have not answered yet, in parallel. */
+    /** Asks all nodes that have not answered yet, in parallel. A log in doubt asks all. */
     private void askAll(RaftLogStartupCheck.LogRange logRange)
             throws DataDirectoryException, CorruptDataException, InterruptedException {
-        leaderWithoutThisNode = "";
-        lastAnswers.clear();
         isForced = isInDoubt() && data.log().isVoteForced();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS);
-        List<String> absent = others.all().stream()
-                .filter(other -> !answered().contains(other))
-                .toList();
-        List<CompletableFuture<Optional<PeerStateReply>>> answers =
-                absent.stream().map(this::ask).toList();
-        for (int i = 0; i < answers.size(); i++) {
-            Optional<PeerStateReply> answer = await(answers.get(i), deadline);
-            if (answer.isPresent() && leadsWithoutThisNode(absent.get(i), answer.get())) {
-                leaderWithoutThisNode = absent.get(i); // and is asked again
-            } else if (answer.isPresent()) {
-                refuseToRunBeside(absent.get(i), answer.get());
-                compare(logRange, absent.get(i), answer.get());
-                asked.add(absent.get(i));
-                lastAnswers.put(absent.get(i), answer.get());
-                adoptVoters(absent.get(i), answer.get());
+        others.all().stream()
+                .filter(other -> isInDoubt() || !asked.contains(other))
+                .forEach(other -> calls.computeIfAbsent(other, this::ask));
+        for (Map.Entry<String, CompletableFuture<Optional<PeerStateReply>>> call : new TreeMap<>(calls).entrySet()) {
+            if (endsBefore(call.getValue(), deadline)) {
+                calls.remove(call.getKey());
+                lastAnswers.remove(call.getKey());
+                if (leaderWithoutThisNode.equals(call.getKey())) {
+                    leaderWithoutThisNode = "";
+                }
+                Optional<PeerStateReply> answer = call.getValue().join();
+                if (answer.isPresent()) {
+                    onAnswer(logRange, call.getKey(), answer.get());
+                }
             }
         }
+    }
+
+    private void onAnswer(RaftLogStartupCheck.LogRange logRange, String other, PeerStateReply answer)
+            throws DataDirectoryException, CorruptDataException {
+        if (leadsWithoutThisNode(other, answer)) {
+            leaderWithoutThisNode = other;
+            asked.remove(other); // so that it is asked again
+            return;
+        }
+        refuseToRunBeside(other, answer);
+        compare(logRange, other, answer);
+        asked.add(other);
+        lastAnswers.put(other, answer);
+        adoptVoters(other, answer);
     }
 
     /**
@@ -364,12 +377,12 @@ final class DataLossDetector {
         return answer;
     }
 
-    private static Optional<PeerStateReply> await(CompletableFuture<Optional<PeerStateReply>> answer, long deadline)
-            throws InterruptedException {
+    private static boolean endsBefore(CompletableFuture<?> call, long deadline) throws InterruptedException {
         try {
-            return answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            call.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return true;
         } catch (TimeoutException e) {
-            return Optional.empty();
+            return false;
         } catch (ExecutionException e) {
             throw new IllegalStateException(Objects.requireNonNullElse(e.getCause(), e));
         }

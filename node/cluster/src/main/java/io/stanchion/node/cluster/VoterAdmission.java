@@ -234,6 +234,10 @@ public final class VoterAdmission {
                 return data.stage() != DataDirectory.Stage.MOVING;
             }
         }
+        return mayVoteWithoutLog(wasMember);
+    }
+
+    private boolean mayVoteWithoutLog(boolean wasMember) throws IOException, InterruptedException {
         if (others.all().isEmpty()) {
             if (wasMember) {
                 throw new DataDirectoryException(

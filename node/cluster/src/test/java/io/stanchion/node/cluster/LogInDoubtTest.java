@@ -2,6 +2,7 @@ package io.stanchion.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.stanchion.node.raft.LogReports;
 import io.stanchion.node.storage.DataDirectory;
@@ -51,6 +52,18 @@ class LogInDoubtTest extends MembershipFixture {
         assertThat(data.marks().mayElect(new LogPosition(1, 11))).isFalse();
         assertThat(data.marks().mayElect(new LogPosition(1, 12))).isTrue();
         assertThat(data.log().inspect().term()).isGreaterThan(1_000_000);
+    }
+
+    @Test
+    void shouldHearAVoterThatAnswersOnlyAfterTheRoundInWhichItWasAsked() throws Exception {
+        startWith("a", "b");
+        reportLog("b", 9);
+        stopped = false;
+        VoterAdmission membership = membership("b");
+        others.onCall = () -> await().until(() -> !membership.waitingFor().isEmpty());
+
+        assertThat(membership.mayVote()).isTrue();
+        assertThat(others.calls).containsExactly("ask b");
     }
 
     @Test
