@@ -17,6 +17,7 @@ public enum JetStreamError {
     ACCOUNT_RESOURCES_EXCEEDED(10002, 0, 400, "resource limits exceeded for account"),
     BAD_REQUEST(10003, 0, 400, "bad request"),
     NOT_SUPPORTED(10003, 1, 400, "{} is not supported by this server"),
+    INVALID_COMMAND(10003, 8, 400, "bad request: {}"),
     NO_PEERS(10005, 0, 400, "no suitable peers for placement"),
     UNKNOWN_PREFERRED_SERVER(10005, 1, 400, "preferred server {} not known"),
     PLACEMENT_NOT_MATCHED(10005, 2, 400, "no suitable peers for placement, {}"),
@@ -322,6 +323,7 @@ public enum JetStreamError {
         return switch (refusal.getCode()) {
             case OVERLOADED -> TOO_MANY_REQUESTS.toProto();
             case TOO_LARGE -> MESSAGE_TOO_LARGE.toProto();
+            case INVALID_COMMAND -> INVALID_COMMAND.with(refusal.getArguments(0));
             case DISK_FULL -> RESOURCES_EXHAUSTED.with("the disk is nearly full, nothing can be published");
             case MEMORY_LIMIT ->
                 RESOURCES_EXHAUSTED.with(

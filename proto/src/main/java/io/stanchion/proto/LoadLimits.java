@@ -27,6 +27,14 @@ public final class LoadLimits {
         return true;
     }
 
+    /** Why a message cannot follow the sequence {@code previous}; empty if it can. */
+    public static String checkMessage(long previous, long sequence, long timeNanos) {
+        if (timeNanos == 0 || !areInRange(sequence, timeNanos)) {
+            return "has an invalid sequence or timestamp";
+        }
+        return sequence > previous ? "" : "is out of order";
+    }
+
     public static boolean hasValidPosition(ExportedConsumer consumer) {
         return areInRange(
                         consumer.getDelivered(),

@@ -71,6 +71,7 @@ public final class StanErrors {
                                 ? "JetStream"
                                 : String.join(", ", refusal.getArgumentsList()));
             case TOO_LARGE -> TOO_LARGE;
+            case INVALID_COMMAND -> "invalid request: " + refusal.getArguments(0);
             case TOO_MANY_SESSIONS -> "stan: too many clients are connected";
             case TOO_MANY_SESSIONS_OF_SOURCE ->
                 "stan: the last session slots of the cluster are reserved for others: at least "

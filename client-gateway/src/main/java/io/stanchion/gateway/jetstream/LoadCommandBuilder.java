@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the commands that load one staged stream, for a restore and for an import. It checks each message, because a malformed command would
- * fail a whole batch. The caller proposes the commands in order. Not thread-safe.
+ * Builds the commands that load one staged stream, for a restore and for an import. It checks each message, so that an error can
+ * name the message. The caller proposes the commands in order. Not thread-safe.
  */
 public final class LoadCommandBuilder {
     /** A command ends with the message that reaches this size. */
@@ -98,12 +98,8 @@ public final class LoadCommandBuilder {
     }
 
     private void check(StoredMessage message, int dataBytes) throws IOException {
-        String problem = "";
-        if (message.getSequence() <= last) {
-            problem = "is out of order";
-        } else if (!LoadLimits.areInRange(message.getSequence(), message.getTimeNanos() - 1)) {
-            problem = "has an invalid sequence or timestamp";
-        } else if (!isSubject(message.getSubject().toByteArray())) {
+        String problem = LoadLimits.checkMessage(last, message.getSequence(), message.getTimeNanos());
+        if (!isSubject(message.getSubject().toByteArray())) {
             problem = "has an invalid subject";
         } else if (dataBytes > LargeMessageReference.DATA_BYTES_MAX) {
             problem = "has more than " + LargeMessageReference.DATA_BYTES_MAX + " bytes";

@@ -35,7 +35,8 @@ public interface ChannelPublication extends AppendableMessage {
 
     @Override
     default int overheadBytes() {
-        return answerBytes() + connId().size() + clientId().length() + channel().length();
+        int chars = clientId().length() + channel().length() + restrictedUser().length();
+        return answerBytes() + connId().size() + 3 * chars; // the worst case of UTF-8, so that a batch fits its entry
     }
 
     /** The message is stored by a majority. Called on any thread; must not block. */

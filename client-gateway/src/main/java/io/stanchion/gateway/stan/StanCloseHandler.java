@@ -16,6 +16,7 @@ import io.stanchion.proto.stan.CloseRequest;
 import io.stanchion.proto.stan.CloseResponse;
 import io.stanchion.proto.stan.SubscriptionResponse;
 import io.stanchion.proto.stan.UnsubscribeRequest;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +27,14 @@ import java.util.function.Consumer;
 final class StanCloseHandler {
     /** Maximum number of subscriptions whose last acks are appended before a session ends. */
     private static final int LAST_ACKS_MAX = 100;
+
+    /**
+     * Each close repeats the uncommitted acks, so a burst of small requests could fill the heap with copies. While this many bytes of them are
+     * unanswered, further acks reach the leader only on their usual path.
+     */
+    private static final int LAST_ACKS_BYTES_MAX = 1 << 20;
+
+    private final AtomicLong lastAcksBytes = new AtomicLong();
 
     private final ChannelOwnershipFilter owner;
     private final ReplicatedLog log;
@@ -71,7 +80,9 @@ final class StanCloseHandler {
             return true;
         }
 
-        acks.uncommitted(LAST_ACKS_MAX).forEach(last -> append(ReplicatedLog.NO_CHANNEL, last));
+        if (hasRoomForLastAcks()) {
+            acks.uncommitted(LAST_ACKS_MAX).forEach(last -> append(ReplicatedLog.NO_CHANNEL, last));
+        }
         CloseSessionProto close = CloseSessionProto.newBuilder()
                 .setClientId(request.getClientId())
                 .setSession(sessions.numberOf(request.getClientId()))
@@ -93,8 +104,14 @@ final class StanCloseHandler {
         return true;
     }
 
+    private boolean hasRoomForLastAcks() {
+        return lastAcksBytes.get() < LAST_ACKS_BYTES_MAX;
+    }
+
     private void append(String channel, AckProto last) {
-        log.append(channel, CommandProto.newBuilder().setAck(last).build(), reply -> {});
+        int bytes = last.getSerializedSize();
+        lastAcksBytes.addAndGet(bytes);
+        log.append(channel, CommandProto.newBuilder().setAck(last).build(), reply -> lastAcksBytes.addAndGet(-bytes));
     }
 
     private void endSubscription(Message message, boolean unsubscribe) {
@@ -136,7 +153,7 @@ final class StanCloseHandler {
     }
 
     private void end(UnsubscribeRequest request, boolean unsubscribe, Caller caller, Consumer<ReplyProto> onReply) {
-        AckProto last = acks.uncommitted(request.getInbox());
+        AckProto last = hasRoomForLastAcks() ? acks.uncommitted(request.getInbox()) : AckProto.getDefaultInstance();
         if (last.getRangesCount() > 0) {
             append(request.getSubject(), last);
         }

@@ -11,6 +11,7 @@ import io.stanchion.proto.stan.CloseRequest;
 import io.stanchion.proto.stan.CloseResponse;
 import io.stanchion.proto.stan.SubscriptionResponse;
 import io.stanchion.proto.stan.UnsubscribeRequest;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,21 @@ class StanCloseHandlerTest {
                         CommandProto.CommandCase.ACK,
                         CommandProto.CommandCase.CLOSE_SESSION);
         assertThat(stan.log.commands.get(0).getAck()).isEqualTo(stan.leader.unrecorded);
+    }
+
+    @Test
+    void shouldNotCopyTheLastAcksForEachCloseOfABurst() {
+        stan.leader.unrecorded = AckProto.newBuilder()
+                .addAllRanges(Collections.nCopies(70_000, Long.MAX_VALUE))
+                .build();
+
+        for (int i = 0; i < 10; i++) {
+            stan.ask(SUBCLOSE, UNSUBSCRIBE);
+            stan.ask(CLOSE, CloseRequest.newBuilder().setClientId("me").build());
+        }
+
+        assertThat(stan.log.commands.stream().filter(CommandProto::hasAck).count())
+                .isEqualTo(2);
     }
 
     @Test

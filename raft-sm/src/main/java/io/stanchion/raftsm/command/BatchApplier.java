@@ -97,7 +97,7 @@ public final class BatchApplier {
     }
 
     private static Result applyCommands(EntryMetadata context, Batch batch, MachineState state, Runnable afterCommand) {
-        BatchReply.Builder replies = BatchReply.newBuilder();
+        BatchReplyBuilder replies = new BatchReplyBuilder();
         List<Effect> effects = new ArrayList<>();
         for (CommandProto proto : batch.getCommandsList()) {
             Command command = CommandCodec.decode(proto);
@@ -106,7 +106,7 @@ public final class BatchApplier {
             if (command.mayChange()) {
                 state.comparison().changed();
             }
-            replies.addReplies(outcome.reply());
+            replies.add(outcome.reply());
             effects.addAll(outcome.effects());
             afterCommand.run();
         }
@@ -125,7 +125,7 @@ public final class BatchApplier {
 
     /** Returns why the entry must not enter the log, in one sentence; empty if the entry is valid. */
     public static String check(Batch entry) {
-        return BatchValidator.validateEntry(entry);
+        return BatchValidator.check(entry, entry.toByteString());
     }
 
     /** @param reply a serialized BatchReply */

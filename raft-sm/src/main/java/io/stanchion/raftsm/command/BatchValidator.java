@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
@@ -9,14 +10,45 @@ import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 
-/** Checks a batch before it enters the log. A batch that passes can be applied. */
-final class BatchValidator {
+/**
+ * Checks an entry before the leader appends it. An entry that passes can be applied. A gateway may refuse more for its protocol, but the log relies
+ * only on this check.
+ */
+public final class BatchValidator {
     private BatchValidator() {}
 
-    static String validateEntry(Batch entry) {
-        if (entry.getMergedCount() == 0) {
-            return validate(entry);
+    /**
+     * Returns the first problem of an entry; empty if it has none.
+     *
+     * @param bytes the serialized entry
+     */
+    public static String check(Batch entry, ByteString bytes) {
+        String problem = FieldBounds.ENTRY.check(bytes);
+        if (!problem.isEmpty()) {
+            return problem;
         }
+        return entry.getMergedCount() == 0 ? validate(entry) : validateMerged(entry);
+    }
+
+    /** Replaces each invalid command with {@link Invalid}. The other commands and the numbers of the batches stay, so nothing else fails. */
+    public static Batch withoutInvalidCommands(Batch entry) {
+        Batch.Builder valid = entry.toBuilder();
+        for (int i = 0; i < entry.getMergedCount(); i++) {
+            valid.setMerged(i, withoutInvalidCommands(entry.getMerged(i)));
+        }
+        for (int i = 0; i < entry.getCommandsCount(); i++) {
+            CommandProto command = entry.getCommands(i);
+            String problem = FieldBounds.COMMAND.check(command.toByteString());
+            problem = problem.isEmpty() ? validate(command) : problem;
+            if (!problem.isEmpty()) {
+                valid.setCommands(
+                        i, CommandProto.newBuilder().setInvalid(problem).setLinkEpoch(command.getLinkEpoch()));
+            }
+        }
+        return valid.build();
+    }
+
+    private static String validateMerged(Batch entry) {
         if (!entry.getGateway().isEmpty() || entry.getCommandsCount() > 0) {
             return "a merged entry that is also a batch";
         }
@@ -45,7 +77,17 @@ final class BatchValidator {
         return "";
     }
 
+    /** An exception would fail the whole entry, and again with each retry. */
     private static String validate(CommandProto command) {
+        try {
+            return validateContent(command);
+        } catch (RuntimeException e) {
+            return "a command " + command.getCommandCase() + " whose check fails with "
+                    + e.getClass().getName();
+        }
+    }
+
+    private static String validateContent(CommandProto command) {
         String ofUpload = command.hasUpload() ? AppendLarge.check(command) : "";
         if (!ofUpload.isEmpty()) {
             return ofUpload;

@@ -28,6 +28,7 @@ public sealed interface Command
                 DeadLetter,
                 Resend,
                 Heartbeat,
+                Invalid,
                 PingSession,
                 BeginTerm,
                 Configure,

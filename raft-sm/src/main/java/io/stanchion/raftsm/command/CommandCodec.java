@@ -34,6 +34,7 @@ final class CommandCodec {
     static Command decode(CommandProto proto) {
         return switch (proto.getCommandCase()) {
             case APPEND -> withUpload(proto, append(proto.getAppend()));
+            case INVALID -> new Invalid(proto.getInvalid());
             case CHUNK -> AppendChunk.from(proto.getChunk());
             case ACK ->
                 new Ack(

@@ -11,6 +11,7 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Subscription;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An administrator deletes a channel, with its messages, subscriptions and durables. The next message or subscription
@@ -20,6 +21,8 @@ import java.util.List;
  * @param force whether to delete the channel even if clients subscribe to it, or JetStream has a position in it
  */
 record DeleteChannel(String channel, long channelId, boolean force) implements Command {
+    private static final int NAMED_CLIENTS_MAX = 20;
+
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
         Channel known = state.channel(channel, channelId);
@@ -42,12 +45,17 @@ record DeleteChannel(String channel, long channelId, boolean force) implements C
         return CommandResult.refused(Refusals.of(Refusal.Code.IN_USE, users.toArray(String[]::new)));
     }
 
-    /** Returns the distinct IDs of the online clients, in the order of their subscriptions. */
+    /** Returns the distinct IDs of the online clients, in the order of their subscriptions. A long list is cut, because replies are recorded. */
     static List<String> onlineClients(Collection<Subscription> subscriptions) {
-        return subscriptions.stream()
+        List<String> all = subscriptions.stream()
                 .filter(Subscription::isOnline)
                 .map(Subscription::clientId)
                 .distinct()
                 .toList();
+        int others = all.size() - NAMED_CLIENTS_MAX;
+        return others <= 1
+                ? all
+                : Stream.concat(all.stream().limit(NAMED_CLIENTS_MAX), Stream.of(others + " other clients"))
+                        .toList();
     }
 }

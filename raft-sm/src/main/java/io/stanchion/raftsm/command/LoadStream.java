@@ -60,8 +60,9 @@ record LoadStream(StreamCommand command, BudgetOwner creator, ByteString records
                 && count == step.getTimesNanosCount()
                 && count <= LoadLimits.MESSAGES_MAX;
         for (int i = 0; i < count && isValid; i++) {
-            isValid = step.getSequences(i) > (i == 0 ? step.getPrevious() : step.getSequences(i - 1))
-                    && LoadLimits.areInRange(step.getSequences(i), step.getTimesNanos(i));
+            long previous = i == 0 ? step.getPrevious() : step.getSequences(i - 1);
+            isValid = LoadLimits.checkMessage(previous, step.getSequences(i), step.getTimesNanos(i))
+                    .isEmpty();
         }
         return isValid
                 && areValid(step.getPositionsList())

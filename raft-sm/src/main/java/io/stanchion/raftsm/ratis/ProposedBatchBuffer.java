@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.stanchion.proto.command.Batch;
-import io.stanchion.raftsm.command.BatchApplier;
+import io.stanchion.raftsm.command.BatchValidator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -43,13 +43,29 @@ final class ProposedBatchBuffer {
         return parse(UnsafeByteOperations.unsafeWrap(entry, 0, timeAt));
     }
 
-    /** Why the batch must not enter the log; empty if it may. */
-    String check() {
+    /**
+     * Returns this proposal, or a copy in which the invalid commands are replaced.
+     *
+     * @throws IOException if the batch itself is malformed, which no client can cause
+     */
+    ProposedBatchBuffer validated() throws IOException {
+        Batch batch;
         try {
-            return BatchApplier.check(batch());
+            batch = batch();
         } catch (InvalidProtocolBufferException e) {
-            return "not a batch: " + e.getMessage();
+            throw new IOException("not a batch: " + e.getMessage(), e);
         }
+        if (BatchValidator.check(batch, UnsafeByteOperations.unsafeWrap(entry, 0, timeAt))
+                .isEmpty()) {
+            return this;
+        }
+        Batch valid = BatchValidator.withoutInvalidCommands(batch);
+        var bytes = valid.toByteString();
+        String problem = BatchValidator.check(valid, bytes);
+        if (!problem.isEmpty()) {
+            throw new IOException(problem);
+        }
+        return new ProposedBatchBuffer(RatisBytes.toRatis(bytes), cipher);
     }
 
     void stamp(long timeNanos) {

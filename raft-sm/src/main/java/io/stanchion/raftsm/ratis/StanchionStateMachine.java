@@ -36,7 +36,6 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -196,19 +195,20 @@ public final class StanchionStateMachine extends BaseStateMachine {
     // The log
 
     @Override
-    public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        ProposedBatchBuffer proposal =
-                new ProposedBatchBuffer(request.getMessage().getContent(), cipher);
-        String problem = proposal.check();
-        if (!problem.isEmpty()) {
-            throw new StateMachineException(problem, false);
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        TransactionContext.Builder transaction =
+                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
+        try {
+            ProposedBatchBuffer proposal =
+                    new ProposedBatchBuffer(request.getMessage().getContent(), cipher).validated();
+            return transaction
+                    .setLogData(proposal.logged())
+                    .setStateMachineContext(proposal)
+                    .build();
+        } catch (IOException e) {
+            // Ratis puts this exception into its reply. A thrown one would look like a broken connection.
+            return transaction.build().setException(e);
         }
-        return TransactionContext.newBuilder()
-                .setStateMachine(this)
-                .setClientRequest(request)
-                .setLogData(proposal.logged())
-                .setStateMachineContext(proposal)
-                .build();
     }
 
     /**

@@ -62,9 +62,16 @@ record MergedRequest(List<RaftClientRequest> parts) {
                 .build();
     }
 
-    /** Returns the reply to each part. If the entry has failed, all parts get that failure. */
+    /**
+     * Returns the reply to each part. If the entry has failed, all parts get that failure. But a rejection concerns only one of them, so they
+     * get a plain failure then. That ends their streaks, and their gateways submit them again in separate entries.
+     */
     List<RaftClientReply> split(RaftClientReply reply) {
-        if (parts.size() == 1 || !reply.isSuccess()) {
+        if (parts.size() > 1 && reply.getStateMachineException() != null) {
+            return parts.stream()
+                    .map(part -> RaftClientReply.newBuilder().setRequest(part).build())
+                    .toList();
+        } else if (parts.size() == 1 || !reply.isSuccess()) {
             return Collections.nCopies(parts.size(), reply);
         }
         BatchReply ofEntry = parse(reply.getMessage());

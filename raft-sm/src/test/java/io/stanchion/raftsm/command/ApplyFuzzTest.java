@@ -98,6 +98,7 @@ class ApplyFuzzTest extends FuzzTarget {
         Set<String> missing = new TreeSet<>(VARIANTS);
         casesOf(CommandProto.getDescriptor(), new HashSet<>()).forEach(missing::add);
         assertThat(missing).contains("CommandProto.offload", "StreamCommand.purge", "LoadProto.discard");
+        missing.remove("CommandProto.invalid"); // never takes effect
 
         for (byte[] seed : seeds()) {
             MemoryStore store = new MemoryStore();

@@ -14,12 +14,14 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ConfigureProto;
 import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.command.PublisherProto;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.command.SubscribeProto;
 import io.stanchion.proto.command.TickProto;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +73,69 @@ final class BatchApplierTest {
         assertThat(BatchApplier.check(merged(merged(valid)))).contains("inside another");
         assertThat(BatchApplier.check(valid.toBuilder().addMerged(valid).build()))
                 .contains("also a batch");
+    }
+
+    @Test
+    void shouldRefuseOnlyTheInvalidCommandsOfAMergedEntry() throws Exception {
+        Batch mixed = batch(7, 1, ack(5L), ALICE, open("x".repeat(5_000), ""));
+        Batch other = batch(1, 1, open("bob", "")).toBuilder().setGateway("b").build();
+
+        BatchReply reply = apply(BatchValidator.withoutInvalidCommands(merged(mixed, other)));
+
+        assertThat(BatchReply.parseFrom(reply.getMerged(0)).getRepliesList())
+                .extracting(each -> each.getRefusal().getCode())
+                .containsExactly(Refusal.Code.INVALID_COMMAND, Refusal.Code.NONE, Refusal.Code.INVALID_COMMAND);
+        assertThat(state.session("alice")).isNotNull();
+        assertThat(state.session("bob")).isNotNull();
+        assertThat(apply(BatchValidator.withoutInvalidCommands(mixed))
+                        .getReplies(2)
+                        .getRefusal()
+                        .getArguments(0))
+                .isEqualTo("open_session.client_id is too long, maximum allowed is 4096 bytes");
+    }
+
+    @Test
+    void shouldRecordFewRefusalsThatQuoteLongNames() throws Exception {
+        apply(batch(7, 1, ALICE, open("eve", "x".repeat(4_000))));
+
+        BatchReply reply = apply(batch(7, 2).toBuilder()
+                .addAllCommands(Collections.nCopies(999, open("eve", "")))
+                .addCommands(ALICE)
+                .build());
+
+        assertThat(reply.getSerializedSize()).isLessThan(80_000);
+        assertThat(reply.getReplies(0).getOpenSession().getRegisteredHeartbeatInbox())
+                .hasSize(4_000);
+        assertThat(reply.getReplies(998).getRefusal().getCode()).isEqualTo(Refusal.Code.OVERLOADED);
+        assertThat(reply.getReplies(999).getOpenSession().getRegisteredSession())
+                .isPositive();
+    }
+
+    @Test
+    void shouldNameOnlyTheFirstClientsOfAChannelInUse() throws Exception {
+        Batch.Builder clients = batch(7, 1).toBuilder();
+        for (int i = 0; i < 30; i++) {
+            clients.addCommands(open("c" + i, ""));
+            clients.addCommandsBuilder()
+                    .getSubscribeBuilder()
+                    .setClientId("c" + i)
+                    .setChannel("c")
+                    .setAckInbox("a" + i)
+                    .setMaxInFlight(1)
+                    .setAckWaitSecs(1);
+        }
+        clients.addCommandsBuilder().getDeleteChannelBuilder().setChannel("c");
+
+        assertThat(apply(clients.build()).getReplies(60).getRefusal().getArgumentsList())
+                .hasSize(21)
+                .endsWith("c19", "10 other clients");
+    }
+
+    private static CommandProto open(String clientId, String heartbeatInbox) {
+        return CommandProto.newBuilder()
+                .setOpenSession(
+                        OpenSessionProto.newBuilder().setClientId(clientId).setHeartbeatInbox(heartbeatInbox))
+                .build();
     }
 
     @Test

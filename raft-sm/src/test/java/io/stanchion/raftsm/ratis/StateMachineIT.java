@@ -132,12 +132,13 @@ class StateMachineIT {
             assertThatThrownBy(() -> node.send(new byte[] {1, 2, 3}))
                     .isInstanceOf(StateMachineException.class)
                     .hasMessageContaining("not a batch");
-            assertThatThrownBy(() -> node.submit(batches.openSession("", CONN_ID)))
-                    .isInstanceOf(StateMachineException.class)
-                    .hasMessageContaining("a session without a client ID");
+            assertThat(node.submit(batches.openSession("", CONN_ID))
+                            .getReplies(0)
+                            .getRefusal()
+                            .getArgumentsList())
+                    .containsExactly("a session without a client ID");
 
-            Batches again = new Batches();
-            assertThat(node.submit(again.openSession("alice", CONN_ID)).getRepliesList())
+            assertThat(node.submit(batches.openSession("alice", CONN_ID)).getRepliesList())
                     .hasSize(1);
             assertThat(node.isLeading()).isTrue();
         }

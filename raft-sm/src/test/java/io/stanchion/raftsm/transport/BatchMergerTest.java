@@ -20,6 +20,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +103,25 @@ final class BatchMergerTest {
         entry.reply.complete(refusal);
 
         assertThat(replies).allSatisfy(reply -> assertThat(reply).isCompletedWithValue(refusal));
+    }
+
+    @Test
+    void shouldLetTheBatchesOfARejectedEntryTryAgainAlone() {
+        makeBusy("a", "b");
+        List<CompletableFuture<RaftClientReply>> replies = List.of(submit("a"), submit("b"));
+        Entry entry = inFlight.remove();
+
+        entry.reply.complete(RaftClientReply.newBuilder()
+                .setRequest(entry.request)
+                .setException(new StateMachineException("not a batch"))
+                .build());
+
+        assertThat(replies)
+                .allSatisfy(reply -> assertThat(reply)
+                        .isCompletedWithValueMatching(
+                                own -> !own.isSuccess() && own.getStateMachineException() == null));
+        assertAppendedAtOnce("a");
+        assertAppendedAtOnce("b");
     }
 
     @Test

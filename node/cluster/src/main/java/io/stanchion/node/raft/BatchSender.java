@@ -2,7 +2,9 @@ package io.stanchion.node.raft;
 
 import io.stanchion.node.raft.BatchSubmitter.Answer;
 import io.stanchion.node.storage.IncarnationCounter;
+import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.command.Refusal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -130,7 +132,7 @@ final class BatchSender {
         for (LogBatch batch : incomplete) {
             if (!batch.isAnswered()) {
                 if (batch.ageNanos(now) > settings.timeoutNanos()) {
-                    batch.makeNoOp(gateway, incarnation.incarnation());
+                    batch.makeNoOp(gateway, incarnation.incarnation(), AdmissionControl.NO_LEADER);
                 } else if (batch.ageNanos(now) > LATE_NANOS) {
                     batch.makeLate();
                 }
@@ -177,6 +179,8 @@ final class BatchSender {
                 onApplied(arrival, applied.reply());
             } else if (arrival.answer instanceof Answer.Unavailable unavailable && arrival.attempt == attempt) {
                 failAttempt(unavailable.reason());
+            } else if (arrival.answer instanceof Answer.Rejected rejected && arrival.attempt == attempt) {
+                onRejected(arrival.batch, rejected.reason());
             }
         }
         assert invariantsHold() : state + " inFlight=" + inFlight + " oldest=" + oldestNumber() + " next=" + nextNumber;
@@ -220,6 +224,21 @@ final class BatchSender {
     }
 
     // Failures
+
+    /** The later batches need this number in the log, so the batch is sent again without its content. */
+    private void onRejected(LogBatch batch, String reason) {
+        log.error(
+                "the leader has rejected a batch, so its requests are refused; please report this bug number={} commands={} reason={}",
+                batch.number(),
+                batch.commands(),
+                reason);
+        batch.makeNoOp(
+                gateway,
+                incarnation.incarnation(),
+                Refusals.of(
+                        Refusal.Code.INVALID_COMMAND, "the leader has rejected its batch; see the log of the server"));
+        failAttempt(reason);
+    }
 
     void onLeaderChanged() {
         if (inFlight > 0) {

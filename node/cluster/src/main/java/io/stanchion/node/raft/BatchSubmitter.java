@@ -22,6 +22,9 @@ public interface BatchSubmitter {
         /** The machine has applied the batch, now or in an earlier attempt. */
         record Applied(BatchReply reply) implements Answer {}
 
+        /** The leader does not take these bytes into the log, and no other leader would. */
+        record Rejected(String reason) implements Answer {}
+
         /** The result is unknown. Submit the batch again: the machine applies it only once. */
         record Unavailable(String reason) implements Answer {}
     }

@@ -49,10 +49,12 @@ final class LogBatch {
 
     private long number;
     private long sealedNanos;
-    private boolean isNoOp;
     private boolean isLate;
     private ByteString sealed = ByteString.EMPTY;
     private @Nullable BatchReply reply;
+
+    /** What the parts get if the no-op is applied; null while the batch has its content. */
+    private @Nullable Refusal noOpRefusal;
 
     void add(ProposalItem item) {
         items++;
@@ -227,9 +229,9 @@ final class LogBatch {
      * Removes the content and keeps the number. The machine applies each number once. If it has already applied the full batch, it answers
      * with the replies to that; otherwise it applies the no-op, and the full batch can never be applied later.
      */
-    void makeNoOp(String gateway, long incarnation) {
-        if (!isNoOp && reply == null) {
-            isNoOp = true;
+    void makeNoOp(String gateway, long incarnation, Refusal refusal) {
+        if (noOpRefusal == null && reply == null) {
+            noOpRefusal = refusal;
             sealed = empty(gateway, incarnation).build().toByteString();
         }
     }
@@ -293,8 +295,9 @@ final class LogBatch {
     /** Passes each part its reply. */
     void complete() {
         BatchReply known = reply;
-        if (isNoOp && known != null && known.getRepliesCount() == 0) {
-            parts.forEach(part -> part.refuse(AdmissionControl.NO_LEADER));
+        Refusal refusal = noOpRefusal;
+        if (refusal != null && known != null && known.getRepliesCount() == 0) {
+            parts.forEach(part -> part.refuse(refusal));
             return;
         }
         if (known == null || known.getRepliesCount() != parts.size()) {

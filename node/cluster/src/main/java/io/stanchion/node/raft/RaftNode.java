@@ -212,6 +212,10 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         if (reply == null) {
             return new Answer.Unavailable(String.valueOf(failure));
         }
+        if (reply.getStateMachineException() != null) {
+            return new Answer.Rejected(
+                    String.valueOf(reply.getStateMachineException().getMessage()));
+        }
         if (!reply.isSuccess()) {
             return new Answer.Unavailable(String.valueOf(reply.getException()));
         }

@@ -109,7 +109,8 @@ final class RatisProperties {
     private static void limits(RaftProperties properties) {
         Write.setElementLimit(properties, 4096);
         Write.setByteLimit(properties, SizeInBytes.valueOf("64MB"));
-        RetryCache.setExpiryTime(properties, millis(5_000));
+        // This cache keeps each reply on the heap, without a size limit. No call ID is used twice, so nobody reads it.
+        RetryCache.setExpiryTime(properties, millis(250));
     }
 
     private static TimeDuration millis(long millis) {

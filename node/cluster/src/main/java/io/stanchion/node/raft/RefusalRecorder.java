@@ -39,6 +39,7 @@ public record RefusalRecorder(LimitCounters counters) {
         Limit limit = switch (refusal.getCode()) {
             case OVERLOADED -> Limit.LOG_OVERLOAD;
             case NO_LEADER -> Limit.LEADER_WAIT;
+            case INVALID_COMMAND -> Limit.INVALID_COMMAND;
             case DISK_FULL -> Limit.DISK_FREE_MIN;
             case MEMORY_LIMIT -> Limit.MAX_MEMORY;
             case TOO_MANY_CHANNELS -> Limit.MAX_CHANNELS;

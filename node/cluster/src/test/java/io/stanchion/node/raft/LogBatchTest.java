@@ -94,7 +94,7 @@ class LogBatchTest {
         batch.move(18);
         assertThat(Batch.parseFrom(batch.sealed()))
                 .isEqualTo(before.toBuilder().setLate(true).setIncarnation(18).build());
-        batch.makeNoOp("a", 18);
+        batch.makeNoOp("a", 18, AdmissionControl.NO_LEADER);
         assertThat(Batch.parseFrom(batch.sealed()))
                 .isEqualTo(before.toBuilder().clearCommands().setIncarnation(18).build());
     }

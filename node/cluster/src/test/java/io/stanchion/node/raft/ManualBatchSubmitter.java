@@ -45,6 +45,10 @@ final class ManualBatchSubmitter implements BatchSubmitter {
             answer.complete(new Answer.Unavailable("no leader"));
         }
 
+        void reject() {
+            answer.complete(new Answer.Rejected("not a batch"));
+        }
+
         boolean isOpen() {
             return !answer.isDone();
         }

@@ -373,4 +373,23 @@ class RetryAndTimeoutTest extends LogFixture {
             pass(Math.min(500 * MILLI, end - now));
         }
     }
+
+    @Test
+    void shouldRefuseARejectedBatchAtOnceAndSendTheLaterOnesAgain() {
+        List<TestPublication> all = publishAndTurn(2);
+        leader.attempts.get(0).reject();
+        leader.attempts.get(1).applyAndAnswer(); // a gap
+        turn();
+        pass(20 * MILLI);
+
+        assertThat(leader.open())
+                .extracting(open -> open.batch.getCommandsCount())
+                .containsExactly(0, 1);
+        leader.open().forEach(ManualBatchSubmitter.Attempt::applyAndAnswer);
+        turn();
+
+        assertThat(all.get(0).answers).singleElement().asString().contains("rejected its batch");
+        assertThat(all.get(1).answers).singleElement().asString().doesNotContain("rejected");
+        assertThat(log.bufferedBytes()).isZero();
+    }
 }

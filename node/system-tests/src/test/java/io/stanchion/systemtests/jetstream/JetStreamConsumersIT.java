@@ -233,4 +233,15 @@ class JetStreamConsumersIT {
         js.api("CONSUMER.DELETE.S.D").succeeds();
         eventually(() -> js.assertState("'messages':1,'first_seq':3"));
     }
+
+    /** nats-server has no such limit. */
+    @JetStreamCheck(differs = true)
+    void shouldRefuseAHugeDeliverGroup(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        String push = "'deliver_subject':'d','deliver_group':'" + "g".repeat(4_096);
+
+        js.api("CONSUMER.CREATE.S.C", "'stream_name':'S','config':{" + push + "g'}")
+                .fails(400, 10003);
+        js.createConsumer(push + "'");
+    }
 }

@@ -117,6 +117,22 @@ class JetStreamRestoreIT {
         waiting.receives(2);
     }
 
+    /** nats-server accepts any timestamp. */
+    @JetStreamCheck(differs = true)
+    void shouldRefuseTheFirstTimestampThatIsTooLarge(JetStreamClient js) throws IOException {
+        ArchiveWriter archive = newArchive(1, 0);
+        write(archive, 1, (1L << 62) + (1L << 60) + 1, "s.a", "K: v");
+        archive.writeEnd();
+
+        new StreamArchive(
+                        "S",
+                        "'config':{'name':'S','storage':'file'},'state':{}",
+                        ByteString.copyFrom(archive.take(Integer.MAX_VALUE)))
+                .restore(js)
+                .fails(500, 10062);
+        js.createStreamOfFive();
+    }
+
     /** nats-server would fill the gaps. */
     @JetStreamCheck(differs = true)
     void shouldServeAStreamWithHugeGapsAndImpossiblePositions(JetStreamClient js) throws IOException {
