@@ -1,7 +1,10 @@
 package io.stanchion.raftsm.store;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.thread.ThreadOwner;
 import io.stanchion.thread.Threads;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,6 +32,15 @@ final class StoreWriter implements AutoCloseable {
      * readers find them in memory.
      */
     private static final long GATHER_NANOS = 100_000_000L;
+
+    /**
+     * A message of one byte changes the row of its stream, which may have 128 KB of metadata. So a batch with large rows waits longer, and
+     * they are rewritten at about 4 MB per second at most.
+     */
+    private static final long NANOS_PER_EXCESS_BYTE = 250;
+
+    private static final int ORDINARY_ROW_BYTES_MAX = 1 << 10;
+    private static final long GATHER_NANOS_MAX = 10_000_000_000L;
 
     private final Database database;
     private final RunStore runs;
@@ -80,16 +92,25 @@ final class StoreWriter implements AutoCloseable {
     void write(ApplyBatch batch) {
         hurried = false;
         writing = run(() -> {
-            gather();
+            gather(gatherNanosOf(batch.rows()));
             writeNow(batch);
         });
     }
 
-    private void gather() {
+    static long gatherNanosOf(List<ChangeSet.Row> rows) {
+        long excessBytes = 0;
+        for (ChangeSet.Row row : rows) {
+            ByteString value = row.value();
+            excessBytes += value == null ? 0 : Math.max(0, value.size() - ORDINARY_ROW_BYTES_MAX);
+        }
+        return Math.max(GATHER_NANOS, Math.min(GATHER_NANOS_MAX, NANOS_PER_EXCESS_BYTE * excessBytes));
+    }
+
+    private void gather(long nanos) {
         gathering = Thread.currentThread();
         long began = System.nanoTime();
-        for (long passed = 0; passed < GATHER_NANOS && !hurried; passed = System.nanoTime() - began) {
-            LockSupport.parkNanos(this, GATHER_NANOS - passed);
+        for (long passed = 0; passed < nanos && !hurried; passed = System.nanoTime() - began) {
+            LockSupport.parkNanos(this, nanos - passed);
         }
         gathering = null;
     }

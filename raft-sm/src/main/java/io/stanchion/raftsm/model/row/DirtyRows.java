@@ -8,13 +8,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that changed since the last drain, each once. A row that replaces a deleted one under the same key was created later and is
  * listed later, so writing them in this order ends with the right one.
  */
 public final class DirtyRows {
-    private final List<StoredRow> listed = new ArrayList<>();
+    /** Has null in place of a deleted row that is drained already. */
+    private final List<@Nullable StoredRow> listed = new ArrayList<>();
+
+    /** The positions in {@link #listed} of the rows that the present entry has deleted. */
+    private final List<Integer> justDeleted = new ArrayList<>();
+
+    // The beginning of the next change set
+    private List<ChangeSet.Trim> trims = new ArrayList<>();
+    private List<ChangeSet.Row> rows = new ArrayList<>();
+
     private final List<ChannelRuns> appended = new ArrayList<>();
     private final List<ChannelRuns> shrunk = new ArrayList<>();
     private final Fingerprint fingerprint = new Fingerprint();
@@ -76,8 +86,14 @@ public final class DirtyRows {
         }
     }
 
-    void list(StoredRow row) {
+    /** Returns the position of the row. */
+    int list(StoredRow row) {
         listed.add(row);
+        return listed.size() - 1;
+    }
+
+    void onDeleted(int position) {
+        justDeleted.add(position);
     }
 
     void list(ChannelRuns runs) {
@@ -99,7 +115,11 @@ public final class DirtyRows {
     /** Adds the changed rows to the digest. The next drain still lists them. */
     public void count() {
         index.commit();
-        listed.forEach(StoredRow::count);
+        for (StoredRow row : listed) {
+            if (row != null) {
+                row.count();
+            }
+        }
     }
 
     public ChangeSet drain() {
@@ -109,19 +129,34 @@ public final class DirtyRows {
         List<ChangeSet.Holes> holes = new ArrayList<>();
         shrunk.forEach(channel -> channel.drainHolesTo(holes));
         shrunk.clear();
-        List<ChangeSet.Trim> trims = new ArrayList<>();
-        List<ChangeSet.Row> rows = new ArrayList<>(listed.size());
-        for (StoredRow row : listed) {
-            row.drainTo(trims, rows);
+        for (int i = 0; i < listed.size(); i++) {
+            drainRow(i);
         }
         listed.clear();
         List<ObjectBlock> blocks = List.copyOf(offloaded);
         offloaded.clear();
-        return new ChangeSet(runs, blocks, holes, trims, rows, indexWrites);
+        ChangeSet changes = new ChangeSet(runs, blocks, holes, trims, rows, indexWrites);
+        trims = new ArrayList<>();
+        rows = new ArrayList<>();
+        return changes;
     }
 
-    /** Only the messages; their channels' rows stay listed. */
+    private void drainRow(int position) {
+        StoredRow row = listed.set(position, null);
+        if (row != null) {
+            row.drainTo(trims, rows);
+        }
+    }
+
+    /**
+     * Only the messages; their channels' rows stay listed. Of deleted objects, only the keys are kept from here on, because the memory budget no
+     * longer covers them.
+     */
     public List<ChangeSet.PutRun> drainRuns() {
+        for (int i = 0; i < justDeleted.size(); i++) {
+            drainRow(justDeleted.get(i));
+        }
+        justDeleted.clear();
         List<ChangeSet.PutRun> runs = new ArrayList<>(chunks);
         chunks.clear();
         appended.forEach(channel -> channel.drainTo(runs));

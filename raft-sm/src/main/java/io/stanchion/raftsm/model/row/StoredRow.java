@@ -8,8 +8,13 @@ import java.util.List;
  * A part of the state that has a row in the store. After each change {@link #changed} must be called; the next drain writes the row once.
  */
 public abstract class StoredRow {
+    private static final int UNLISTED = -1;
+
     private final DirtyRows changeLog;
-    private boolean listed;
+
+    /** The position among the rows that have changed since the last drain. */
+    private int listedAt = UNLISTED;
+
     private boolean deleted;
 
     /** The fingerprint of this row that is contained in the digest at present. */
@@ -31,15 +36,17 @@ public abstract class StoredRow {
 
     public final void changed() {
         changeLog.onChanged(this);
-        if (!listed && hasRow()) {
-            listed = true;
-            changeLog.list(this);
+        if (listedAt == UNLISTED && hasRow()) {
+            listedAt = changeLog.list(this);
         }
     }
 
     public final void delete() {
         deleted = true;
         changed();
+        if (listedAt != UNLISTED) {
+            changeLog.onDeleted(listedAt);
+        }
         closeCharges();
     }
 
@@ -55,7 +62,7 @@ public abstract class StoredRow {
     }
 
     final void drainTo(List<ChangeSet.Trim> trims, List<ChangeSet.Row> rows) {
-        listed = false;
+        listedAt = UNLISTED;
         drainTrims(trims);
         ChangeSet.Row row = new ChangeSet.Row(table(), key(), deleted ? null : value());
         count(row);
