@@ -10,6 +10,7 @@ import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ final class ConsumerControlTest extends JetStreamConsumerFixture {
                                 .setMoveConsumer(MoveConsumerProto.newBuilder().setName("C")));
                 });
         log.restart();
+        log.nowNanos += TimeUnit.DAYS.toNanos(30);
         create(explicit());
         assertThat(fetch(1)).containsExactly("a 1");
 
@@ -88,18 +90,50 @@ final class ConsumerControlTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldTrustAcksAgainLongAfterTheDeletion() {
+    void shouldNotSkipAMessageOfANewStreamForAnAckFromItsPredecessor() {
         create(explicit());
         fetch(5);
         leader.apply(StreamLog.delete("C"));
+        log.restart();
+        leader.apply(StreamCommands.delete());
+        createStream(StreamConfig.Retention.LIMITS);
         put(explicit());
-        after(3_600_000);
-        fetch(3);
+        publish("s.a", "s.a", "s.a");
+        assertThat(fetch(1)).containsExactly("a 1");
 
         failOver();
         ack(3);
 
-        assertThat(fetch(4)).containsExactly("a 1", "a 2", "a 4", "a 5");
+        assertThat(fetch(3)).containsExactly("a 1", "a 2", "a 3");
+    }
+
+    @Test
+    void shouldNotSkipAMessageForAnAckOfAPredecessorWithAGeneratedName() {
+        create(explicit().clearDurableName());
+        fetch(5);
+        leader.apply(StreamLog.delete("C"));
+        put(explicit());
+        fetch(1);
+
+        failOver();
+        ack(3);
+
+        assertThat(fetch(3)).containsExactly("a 1", "a 2", "a 3");
+    }
+
+    @Test
+    void shouldTrustTheAcksOfMessagesThatAreNewerThanTheDeletion() {
+        create(explicit());
+        fetch(5);
+        leader.apply(StreamLog.delete("C"));
+        put(explicit());
+        publish("s.a", "s.a");
+        fetch(6);
+
+        failOver();
+        ack(6);
+
+        assertThat(fetch(7)).containsExactly("a 1", "a 2", "a 3", "a 4", "a 5", "a 7");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.ConsumerAck.Kind;
 import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -250,7 +251,10 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         log.published.put(1L, log.published.get(2L));
 
         dead.resend(leader);
-        assertThat(deliveredAfter(0)).doesNotContain("1 x2");
+        assertThat(deliveredAfter(0)).isEmpty();
+
+        leader.endStall();
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
 
         ack(2);
         assertThat(deliveredAfter(0)).containsExactly("1 x2");
@@ -270,6 +274,36 @@ class KeyOrderTest extends JetStreamConsumerFixture {
                 .doesNotContain("3 x1");
 
         ack(1);
+        assertThat(deliveredAfter(0)).containsExactly("3 x1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ack", "term", "timeout"})
+    void shouldNotFreeTheKeyOfADeletedMessageForALetterWithItsSequence(String end) {
+        deliverFirstTwo(ordered().setAckWaitNanos(2_000 * MILLIS));
+        delete(1);
+        CommandProto.Builder resend = CommandProto.newBuilder();
+        resend.getResendBuilder()
+                .setStreamId(log.state()
+                        .streams()
+                        .get(StreamLog.ACCOUNT, StreamLog.STREAM)
+                        .channel()
+                        .id())
+                .setName("C")
+                .setAgain(true)
+                .addLettersBuilder()
+                .setSequence(1)
+                .setSubject(ByteString.copyFromUtf8("s.b"));
+
+        assertThat(leader.apply(resend.build()).getResend().getResent()).isOne();
+        assertThat(deliveredAfter(1_000)).isEmpty();
+
+        ack(Kind.PROGRESS, 2, 0);
+        switch (end) {
+            case "ack" -> ack(1);
+            case "term" -> ack(Kind.TERM, 1, 0);
+            default -> log.nowNanos += 1_100 * MILLIS;
+        }
         assertThat(deliveredAfter(0)).containsExactly("3 x1");
     }
 

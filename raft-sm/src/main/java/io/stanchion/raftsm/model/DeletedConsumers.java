@@ -11,12 +11,12 @@ import io.stanchion.raftsm.model.row.StoredRow;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
- * Remembers until when acks may still arrive for consumers that were deleted, moved or reset. An ack names its consumer only by name, so a
- * successor with that name must not take it as proof of a delivery. Owned by the apply thread.
+ * Remembers up to which stream sequence acks may still arrive for consumers that were deleted, moved or reset. An ack names its consumer only by name, so a
+ * successor with that name must not take it as proof of a delivery. Nothing expires, because a worker may acknowledge at any time.
+ * Owned by the apply thread.
  *
  * <p>Names are hashed into a fixed number of slots, so memory is bounded and no entry is evicted. A collision costs only redeliveries
  * after an election. Apply decides by the hash and the constants, so they are part of the data format.
@@ -29,17 +29,15 @@ final class DeletedConsumers {
     /** One account cannot fill the whole table. */
     private static final int SLOTS_PER_ACCOUNT = 1_024;
 
-    /** A worker may acknowledge after its ack wait, and its node resends the ack during an election. */
-    private static final long GRACE_NANOS = TimeUnit.MINUTES.toNanos(10);
-
-    private static final long ACK_WAIT_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
+    /** In place of the name of a consumer, for the slot of a deleted stream. */
+    private static final String WHOLE_STREAM = "";
 
     private final DirtyRows changeLog;
     private final TreeMap<Integer, Slot> slots = new TreeMap<>();
 
     private static final class Slot extends StoredRow {
         private final int number;
-        private long untilNanos;
+        private long lastSequence;
 
         Slot(DirtyRows changeLog, int number) {
             super(changeLog);
@@ -60,7 +58,7 @@ final class DeletedConsumers {
         protected ByteString value() {
             return DeletedConsumersRecord.newBuilder()
                     .setSlot(number)
-                    .setStaleAcksUntilNanos(untilNanos)
+                    .setLastSequence(lastSequence)
                     .build()
                     .toByteString();
         }
@@ -71,23 +69,41 @@ final class DeletedConsumers {
     }
 
     /** Ignores a consumer that cannot have delivered a message that needs an ack. */
-    void add(JetStreamMember gone, long nowNanos) {
+    void add(JetStreamMember gone) {
         ConsumerConfig config = gone.config();
         JetStreamProgress progress = gone.record().getProgress();
         if (config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE
                 || (progress.getConsumerSeq() == 0 && progress.getReservedConsumerSeq() == 0)) {
             return;
         }
-        long ackWait = config.getBackoffNanosList().stream().reduce(config.getAckWaitNanos(), Math::max);
-        Slot slot = slot(numberOf(gone.stream(), gone.name()));
-        slot.untilNanos = Math.max(slot.untilNanos, nowNanos + Math.min(ackWait, ACK_WAIT_NANOS_MAX) + GRACE_NANOS);
-        slot.changed();
+        add(gone.stream(), gone.name());
     }
 
-    /** Returns 0 if no ack for an earlier consumer with this name is expected. */
-    long staleAcksUntilNanos(Stream stream, String name, long nowNanos) {
+    /** A later stream with this name uses the sequences again. */
+    void add(Stream gone) {
+        add(gone, WHOLE_STREAM);
+    }
+
+    private void add(Stream stream, String name) {
+        if (stream.channel().last() > lastSequenceOf(stream, name)) {
+            Slot slot = slot(numberOf(stream, name));
+            slot.lastSequence = stream.channel().last();
+            slot.changed();
+        }
+    }
+
+    /**
+     * No earlier consumer with this name has delivered a later sequence; 0 if there was none. The slot may have a much greater sequence of another
+     * stream, so the result is also limited to the sequences that a stream of this name has had.
+     */
+    long staleAcksUntil(Stream stream, String name) {
+        return Math.min(
+                lastSequenceOf(stream, name), Math.max(stream.channel().last(), lastSequenceOf(stream, WHOLE_STREAM)));
+    }
+
+    private long lastSequenceOf(Stream stream, String name) {
         Slot slot = slots.get(numberOf(stream, name));
-        return slot == null || slot.untilNanos <= nowNanos ? 0 : slot.untilNanos;
+        return slot == null ? 0 : slot.lastSequence;
     }
 
     /** Uses the name of the stream, because the stream may be created again too. */
@@ -107,7 +123,7 @@ final class DeletedConsumers {
     }
 
     void restore(DeletedConsumersRecord stored) {
-        slot(stored.getSlot()).untilNanos = stored.getStaleAcksUntilNanos();
+        slot(stored.getSlot()).lastSequence = stored.getLastSequence();
     }
 
     List<StoredRow> rows() {

@@ -113,8 +113,7 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     private void add(long id, JetStreamMemberRecord.Builder record, EffectCollector out) {
-        record.setStaleAcksUntilNanos(
-                state.deletedConsumers().staleAcksUntilNanos(stream, record.getName(), out.timeNanos()));
+        record.setStaleAcksUntil(state.deletedConsumers().staleAcksUntil(stream, record.getName()));
         JetStreamMember created = restore(id, record.build(), List.of());
         created.changed();
         if (out.isDelivering()) {
@@ -305,7 +304,7 @@ public final class JetStreamMembers implements StreamConsumers {
             record.setLastAtCreation(stream.channel().last());
         }
         boolean keepsAll = keepsOnlyFromFloor(former) && sequence <= former.firstUnacknowledged();
-        expectStaleAcks(former, out);
+        expectStaleAcks(former);
         remove(former);
         add(id, record, out);
         if (!keepsAll) {
@@ -322,13 +321,13 @@ public final class JetStreamMembers implements StreamConsumers {
                 out);
     }
 
-    private void expectStaleAcks(JetStreamMember gone, EffectCollector out) {
-        state.deletedConsumers().add(gone, out.timeNanos());
+    private void expectStaleAcks(JetStreamMember gone) {
+        state.deletedConsumers().add(gone);
     }
 
     /** The caller adds the successor in the same command, so the stream keeps its messages. */
     static void removeForMove(JetStreamMember member, EffectCollector out) {
-        of(member.stream()).expectStaleAcks(member, out);
+        of(member.stream()).expectStaleAcks(member);
         of(member.stream()).remove(member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), true));
@@ -336,10 +335,7 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     private void remove(JetStreamMember member, EffectCollector out) {
-        if (!member.config().getName().isEmpty()
-                || !member.config().getDurableName().isEmpty()) {
-            expectStaleAcks(member, out); // a generated name is not used again
-        }
+        expectStaleAcks(member);
         remove(member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), false));

@@ -62,7 +62,7 @@ public final class MachineState {
         deletedConsumers = new DeletedConsumers(changeLog);
         inactivityTimers = new InactivityTimers(header);
         subscriptions = new Subscriptions(changeLog, header, inactivityTimers);
-        streams = new Streams(changeLog, runs, header::newChannelId);
+        streams = new Streams(changeLog, runs, header::newChannelId, deletedConsumers);
         comparison = new DigestComparison(changeLog, header, channels, streams);
         header.count(); // has a row even if nothing was ever changed
     }

@@ -180,8 +180,7 @@ public final class StreamLoad {
                 .setConfig(config)
                 .setRequester(requester)
                 .setSource(source)
-                .setStaleAcksUntilNanos(
-                        state.deletedConsumers().staleAcksUntilNanos(stream, consumer.getName(), out.timeNanos()))
+                .setStaleAcksUntil(state.deletedConsumers().staleAcksUntil(stream, consumer.getName()))
                 .build();
         Refusal noMemory = members.memoryRefusal(record);
         if (noMemory == null) {

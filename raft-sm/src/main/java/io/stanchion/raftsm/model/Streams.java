@@ -55,6 +55,7 @@ public final class Streams {
     private final DirtyRows changeLog;
     private final RunIndex runs;
     private final LongSupplier ids;
+    private final DeletedConsumers deletedConsumers;
     private final TreeMap<Long, Stream> byId = new TreeMap<>();
     private final TreeMap<Name, Stream> byName = new TreeMap<>();
 
@@ -83,10 +84,11 @@ public final class Streams {
     }
 
     /** @param ids gives IDs that no channel has had */
-    public Streams(DirtyRows changeLog, RunIndex runs, LongSupplier ids) {
+    Streams(DirtyRows changeLog, RunIndex runs, LongSupplier ids, DeletedConsumers deletedConsumers) {
         this.changeLog = changeLog;
         this.runs = runs;
         this.ids = ids;
+        this.deletedConsumers = deletedConsumers;
     }
 
     public @Nullable Stream get(String account, String name) {
@@ -480,6 +482,7 @@ public final class Streams {
             return;
         }
         removeFromIndexes(stream);
+        deletedConsumers.add(stream);
         stream.delete();
         byId.remove(stream.channel().id());
         byName.remove(new Name(stream.account(), stream.config().getName()));

@@ -254,7 +254,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         member.reopen(index, resent, letters);
         resent.forEach(sequence -> deadLetters.onResent(sequence, sequences.last()));
         if (order != null) {
-            resent.forEach(order::onResent);
+            resent.forEach(sequence -> order.onResent(sequence, logNanos.getAsLong()));
         }
         onChanged();
     }
@@ -334,7 +334,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         long now = logNanos.getAsLong();
         long last = Acknowledgements.lastOf(acked, others);
         // An ack that may be meant for a predecessor proves no delivery of an earlier leader.
-        boolean mayBeStale = now < state.record().getStaleAcksUntilNanos() && !prefetch.hasOpened();
+        boolean mayBeStale = last <= state.record().getStaleAcksUntil() && !prefetch.hasOpened();
         if (order == null && !mayBeStale && member.inferDelivered(prefetch.onAck(last, now))) {
             cursor.verifyPending();
             cursor.requireCount(); // at once, because the filter may change

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -45,6 +46,9 @@ final class KeyLookAhead {
 
     /** Until when a client may work on a message. If the stream deletes the message, its key stays occupied for that long. */
     private final TreeMap<Long, Long> busyUntilNanos = new TreeMap<>();
+
+    /** Resent messages whose sequence is still in the queues for an earlier delivery. */
+    private final TreeSet<Long> resent = new TreeSet<>();
 
     private long recheckNanos = Long.MAX_VALUE;
 
@@ -161,13 +165,15 @@ final class KeyLookAhead {
     boolean keepsKeyWhenResent(long sequence) {
         LetterReference letter = member.letters().get(sequence);
         return isKeptByUnsentDelivery(sequence)
+                && !resent.contains(sequence)
                 && (letter == null || letter.getKey().equals(queues.keyOf(sequence)));
     }
 
-    /** This message is held once more. */
-    void readAgain(long sequence) {
-        remove(sequence);
-        knownUntil = Math.min(knownUntil, sequence - 1);
+    /** This message is held once more. An earlier delivery with its sequence keeps its key, and the message waits until that has ended. */
+    void readAgain(long sequence, long nowNanos) {
+        if (!tryFreeKey(sequence, nowNanos)) {
+            resent.add(sequence);
+        }
     }
 
     private boolean hasUnknown() {
@@ -240,20 +246,36 @@ final class KeyLookAhead {
         for (Range changed : touched.takeAll()) {
             for (long next = queues.after(changed.first() - 1); next <= changed.last(); next = queues.after(next)) {
                 Range range = pending.rangeContaining(next);
-                long busyNanos = busyUntilNanos.getOrDefault(next, Long.MIN_VALUE);
                 if (range != null) {
                     next = range.span().lastOfRun(next);
-                } else if (busyNanos > nowNanos) {
-                    parts.firstDeliveries().removeUnordered(next);
-                    recheckNanos = Math.min(recheckNanos, Math.max(busyNanos, nowNanos + RECHECK_NANOS_MIN));
-                } else if (isKeptByUnsentDelivery(next)) {
-                    // An earlier delivery was answered. The next message of the key must not overtake the redelivery.
+                } else if (isOccupying(next, nowNanos)) {
                     parts.firstDeliveries().removeUnordered(next);
                 } else {
                     remove(next);
                 }
             }
         }
+        if (!resent.isEmpty()) {
+            resent.removeIf(sequence -> tryFreeKey(sequence, nowNanos));
+        }
+    }
+
+    private boolean tryFreeKey(long resentSequence, long nowNanos) {
+        if (isOccupying(resentSequence, nowNanos)) {
+            return false;
+        }
+        remove(resentSequence);
+        knownUntil = Math.min(knownUntil, resentSequence - 1);
+        return true;
+    }
+
+    /** Whether a client may still work on this message, or has yet to get a redelivery, which the next message of the key must not overtake. */
+    private boolean isOccupying(long sequence, long nowNanos) {
+        long busyNanos = busyUntilNanos.getOrDefault(sequence, Long.MIN_VALUE);
+        if (busyNanos > nowNanos) {
+            recheckNanos = Math.min(recheckNanos, Math.max(busyNanos, nowNanos + RECHECK_NANOS_MIN));
+        }
+        return busyNanos > nowNanos || isKeptByUnsentDelivery(sequence);
     }
 
     /** Whether this message occupies its key, and one of its deliveries still waits for its data. */

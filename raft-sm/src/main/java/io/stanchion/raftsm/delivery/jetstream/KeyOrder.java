@@ -127,10 +127,10 @@ final class KeyOrder implements PendingMessages.Listener {
      * A dead letter is pending again. It waits for its key, which a later message may occupy by now. If an earlier delivery still waits for its
      * data, the message has never freed the key, and keeps it.
      */
-    void onResent(long sequence) {
+    void onResent(long sequence, long nowNanos) {
         if (!lookAhead.keepsKeyWhenResent(sequence)) {
             pending.within(sequence, sequence).forEach(due -> replace(due.held()));
-            lookAhead.readAgain(sequence);
+            lookAhead.readAgain(sequence, nowNanos);
         }
     }
 
@@ -320,6 +320,7 @@ final class KeyOrder implements PendingMessages.Listener {
             Range range = pending.rangeContaining(ack.getStreamSeq());
             if (range != null && isWaiting(range) && !ack.getSkip()) {
                 until = Math.min(until, ack.getStreamSeq() - 1);
+                onAck(ack, 0, nowNanos); // a deleted message with this sequence may still occupy a key
             } else if (range == null || !isOutdated(ack, range)) {
                 current.add(ack);
                 onAck(ack, range == null ? 0 : range.redeliveries(), nowNanos);
