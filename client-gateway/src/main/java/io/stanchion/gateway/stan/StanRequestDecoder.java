@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * of a field counts.
  */
 public final class StanRequestDecoder {
+    /** Longer than any valid name, also than an ack inbox that contains a channel and a client ID. */
+    static final int NAME_LENGTH_MAX = 2 * ChannelNames.LENGTH_MAX;
+
     private StanRequestDecoder() {}
 
     public static @Nullable ConnectRequest connect(Message message) {
@@ -22,8 +25,8 @@ public final class StanRequestDecoder {
         ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             switch (in.field()) {
-                case ConnectRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());
-                case ConnectRequest.HEARTBEAT_INBOX_FIELD_NUMBER -> request.setHeartbeatInbox(in.text());
+                case ConnectRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(nameOf(in));
+                case ConnectRequest.HEARTBEAT_INBOX_FIELD_NUMBER -> request.setHeartbeatInbox(nameOf(in));
                 case ConnectRequest.PROTOCOL_FIELD_NUMBER -> request.setProtocol(in.int32());
                 case ConnectRequest.CONN_ID_FIELD_NUMBER -> request.setConnId(in.bytes());
                 case ConnectRequest.PING_INTERVAL_FIELD_NUMBER -> request.setPingInterval(in.int32());
@@ -50,13 +53,13 @@ public final class StanRequestDecoder {
         ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             switch (in.field()) {
-                case SubscriptionRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());
-                case SubscriptionRequest.SUBJECT_FIELD_NUMBER -> request.setSubject(in.text());
-                case SubscriptionRequest.Q_GROUP_FIELD_NUMBER -> request.setQGroup(in.text());
-                case SubscriptionRequest.INBOX_FIELD_NUMBER -> request.setInbox(in.text());
+                case SubscriptionRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(nameOf(in));
+                case SubscriptionRequest.SUBJECT_FIELD_NUMBER -> request.setSubject(nameOf(in));
+                case SubscriptionRequest.Q_GROUP_FIELD_NUMBER -> request.setQGroup(nameOf(in));
+                case SubscriptionRequest.INBOX_FIELD_NUMBER -> request.setInbox(nameOf(in));
                 case SubscriptionRequest.MAX_IN_FLIGHT_FIELD_NUMBER -> request.setMaxInFlight(in.int32());
                 case SubscriptionRequest.ACK_WAIT_IN_SECS_FIELD_NUMBER -> request.setAckWaitInSecs(in.int32());
-                case SubscriptionRequest.DURABLE_NAME_FIELD_NUMBER -> request.setDurableName(in.text());
+                case SubscriptionRequest.DURABLE_NAME_FIELD_NUMBER -> request.setDurableName(nameOf(in));
                 case SubscriptionRequest.START_POSITION_FIELD_NUMBER -> request.setStartPositionValue(in.int32());
                 case SubscriptionRequest.START_SEQUENCE_FIELD_NUMBER -> request.setStartSequence(in.int64());
                 case SubscriptionRequest.START_TIME_DELTA_FIELD_NUMBER -> request.setStartTimeDelta(in.int64());
@@ -71,10 +74,10 @@ public final class StanRequestDecoder {
         ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             switch (in.field()) {
-                case UnsubscribeRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(in.text());
-                case UnsubscribeRequest.SUBJECT_FIELD_NUMBER -> request.setSubject(in.text());
-                case UnsubscribeRequest.INBOX_FIELD_NUMBER -> request.setInbox(in.text());
-                case UnsubscribeRequest.DURABLE_NAME_FIELD_NUMBER -> request.setDurableName(in.text());
+                case UnsubscribeRequest.CLIENT_ID_FIELD_NUMBER -> request.setClientId(nameOf(in));
+                case UnsubscribeRequest.SUBJECT_FIELD_NUMBER -> request.setSubject(nameOf(in));
+                case UnsubscribeRequest.INBOX_FIELD_NUMBER -> request.setInbox(nameOf(in));
+                case UnsubscribeRequest.DURABLE_NAME_FIELD_NUMBER -> request.setDurableName(nameOf(in));
                 default -> {}
             }
         }
@@ -86,7 +89,7 @@ public final class StanRequestDecoder {
         ProtobufFieldReader in = ProtobufFieldReader.of(message);
         while (in.next()) {
             if (in.field() == CloseRequest.CLIENT_ID_FIELD_NUMBER) {
-                request.setClientId(in.text());
+                request.setClientId(nameOf(in));
             }
         }
         return in.isGarbage() ? null : request.build();
@@ -104,5 +107,11 @@ public final class StanRequestDecoder {
             }
         }
         return in.isGarbage() ? 0 : sequence;
+    }
+
+    /** The beginning of a huge name is invalid or unknown too. So the client gets the error of nats-streaming-server, and the Raft log a small command. */
+    private static String nameOf(ProtobufFieldReader in) {
+        String name = in.text();
+        return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
     }
 }

@@ -119,7 +119,13 @@ class RequestsFuzzTest extends FuzzTarget {
     private static <T extends MessageOrBuilder> void compare(byte[] input, Parser<T> parser, T decoded) {
         T expected = parse(input, parser);
         if (expected != null) {
-            assertThat(decoded).isEqualTo(expected);
+            var withCutNames = ((com.google.protobuf.Message) expected).toBuilder();
+            expected.getAllFields().forEach((field, value) -> {
+                if (value instanceof String name && name.length() > StanRequestDecoder.NAME_LENGTH_MAX) {
+                    withCutNames.setField(field, name.substring(0, StanRequestDecoder.NAME_LENGTH_MAX));
+                }
+            });
+            assertThat(decoded).isEqualTo(withCutNames.build());
         }
     }
 

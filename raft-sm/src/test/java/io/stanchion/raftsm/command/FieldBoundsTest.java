@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.UnknownFieldSet;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
@@ -26,10 +25,12 @@ class FieldBoundsTest {
         for (FieldDescriptor field : type.getFields()) {
             List<FieldDescriptor> path =
                     Stream.concat(outer.stream(), Stream.of(field)).toList();
-            if (field.isRepeated() || field.getType() == Type.STRING || field.getType() == Type.BYTES) {
+            if (field.isRepeated()
+                    || field.getType() == FieldDescriptor.Type.STRING
+                    || field.getType() == FieldDescriptor.Type.BYTES) {
                 found.add(path);
             }
-            if (field.getType() == Type.MESSAGE && !outer.contains(field)) {
+            if (field.getType() == FieldDescriptor.Type.MESSAGE && !outer.contains(field)) {
                 found.addAll(paths(field.getMessageType(), path));
             }
         }
@@ -57,7 +58,7 @@ class FieldBoundsTest {
     @Test
     void shouldEnforceTheBoundOfEachStringWhereverItIsInACommand() {
         assertThat(OF_COMMANDS)
-                .filteredOn(path -> lastOf(path).getType() == Type.STRING)
+                .filteredOn(path -> lastOf(path).getType() == FieldDescriptor.Type.STRING)
                 .hasSizeGreaterThan(100)
                 .allSatisfy(path -> {
                     int bytesMax = FieldBounds.bytesMaxOf(lastOf(path));
