@@ -324,6 +324,8 @@ public enum JetStreamError {
             case OVERLOADED -> TOO_MANY_REQUESTS.toProto();
             case TOO_LARGE -> MESSAGE_TOO_LARGE.toProto();
             case INVALID_COMMAND -> INVALID_COMMAND.with(refusal.getArguments(0));
+            case MARKED_BY_OPERATOR ->
+                STORE_FAILED.with("refused by the operator, because such a request has stopped the server");
             case DISK_FULL -> RESOURCES_EXHAUSTED.with("the disk is nearly full, nothing can be published");
             case MEMORY_LIMIT ->
                 RESOURCES_EXHAUSTED.with(

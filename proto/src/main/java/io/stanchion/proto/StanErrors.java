@@ -41,6 +41,7 @@ public final class StanErrors {
             case UNKNOWN_PUBLISHER -> INVALID_PUBLISH;
             case OVERTAKEN -> OVERTAKEN;
             case OFFLOAD_OUTDATED -> "stan: the offloaded block is outdated";
+            case MARKED_BY_OPERATOR -> "stan: refused by the operator, because such a request has stopped the server";
             case LINK_REASSIGNED -> "stan: another node serves this link now";
             case INVALID_CHANNEL -> "stan: invalid subject";
             case UNKNOWN_CHANNEL -> "stan: unknown channel";

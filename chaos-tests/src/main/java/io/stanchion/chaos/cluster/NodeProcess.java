@@ -45,7 +45,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    Path configFile() {
+    public Path configFile() {
         return plan.configFile();
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Applies one log entry. Each batch is applied once; a duplicate gets the recorded reply. */
 public final class BatchApplier {
-    private static final Timing UNTIMED = new Timing() {
+    public static final Timing UNTIMED = new Timing() {
         @Override
         public void onApplied() {}
 
@@ -44,18 +44,20 @@ public final class BatchApplier {
      *     stop
      */
     public static Result apply(long term, long index, Batch entry, MachineState state) {
-        return apply(term, index, entry, state, UNTIMED);
+        return apply(term, index, entry, state, new CommandCursor(term, index, List.of(), state), UNTIMED);
     }
 
-    public static Result apply(long term, long index, Batch entry, MachineState state, Timing timing) {
+    public static Result apply(
+            long term, long index, Batch entry, MachineState state, CommandCursor cursor, Timing timing) {
+        cursor.beginEntry(entry);
         if (entry.getMergedCount() == 0) {
-            Result result = applyBatch(term, index, entry, state, timing::onApplied);
+            Result result = applyBatch(term, index, entry, state, cursor, timing::onApplied);
             return new Result(timing.addTo(result.reply), result.effects);
         }
         BatchReply.Builder replies = BatchReply.newBuilder();
         List<Effect> effects = new ArrayList<>();
         for (Batch batch : batchesOf(entry)) {
-            Result result = applyBatch(term, index, batch, state, timing::onApplied);
+            Result result = applyBatch(term, index, batch, state, cursor, timing::onApplied);
             replies.addMerged(timing.addTo(result.reply));
             effects.addAll(result.effects);
         }
@@ -73,7 +75,8 @@ public final class BatchApplier {
                 .toList();
     }
 
-    private static Result applyBatch(long term, long index, Batch batch, MachineState state, Runnable afterCommand) {
+    private static Result applyBatch(
+            long term, long index, Batch batch, MachineState state, CommandCursor cursor, Runnable afterCommand) {
         EntryMetadata context = new EntryMetadata(term, index, state.advanceClock(term, batch.getTimeNanos()));
         ProducerState gateway = state.producerState(batch.getGateway());
         long incarnation = batch.getIncarnation();
@@ -82,7 +85,7 @@ public final class BatchApplier {
         }
         long expected = gateway.expectedNumber(incarnation);
         if (batch.getNumber() == expected) {
-            Result result = applyCommands(context, batch, state, afterCommand);
+            Result result = applyCommands(context, batch, state, cursor, afterCommand);
             gateway.applied(incarnation, expected, result.reply);
             return result;
         }
@@ -96,10 +99,17 @@ public final class BatchApplier {
         return new Result(reply.build().toByteString(), List.of());
     }
 
-    private static Result applyCommands(EntryMetadata context, Batch batch, MachineState state, Runnable afterCommand) {
+    private static Result applyCommands(
+            EntryMetadata context, Batch batch, MachineState state, CommandCursor cursor, Runnable afterCommand) {
         BatchReplyBuilder replies = new BatchReplyBuilder();
         List<Effect> effects = new ArrayList<>();
         for (CommandProto proto : batch.getCommandsList()) {
+            if (!cursor.tryBegin(proto)) {
+                replies.add(
+                        CommandResult.refused(Refusal.Code.MARKED_BY_OPERATOR).reply());
+                afterCommand.run();
+                continue;
+            }
             Command command = CommandCodec.decode(proto);
             CommandResult outcome = applyUnlessStale(proto, command, batch, context, state);
             state.changeLog().index().commit();
@@ -108,6 +118,7 @@ public final class BatchApplier {
             }
             replies.add(outcome.reply());
             effects.addAll(outcome.effects());
+            cursor.endCommand();
             afterCommand.run();
         }
         return new Result(replies.build().toByteString(), effects);

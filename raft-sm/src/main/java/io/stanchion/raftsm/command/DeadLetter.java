@@ -14,6 +14,7 @@ import io.stanchion.proto.record.DeadLetterStatsRecord;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.model.Channel;
+import io.stanchion.raftsm.model.ChannelFaultException;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
@@ -69,10 +70,14 @@ record DeadLetter(long term, List<Letter> letters) implements Command {
             Consumer consumer = state.consumer(letter.consumer);
             JetStreamMember member = consumer == null ? null : consumer.jetStreamMember();
             boolean isForStream = letter.channel.isEmpty() && !letter.record.isEmpty();
-            replies.addLetters(
-                    isForStream && member != null && !member.isShared()
-                            ? streams.move(member, letter.sequence, letter.record)
-                            : apply(letter, context, state, out));
+            try {
+                replies.addLetters(
+                        isForStream && member != null && !member.isShared()
+                                ? streams.move(member, letter.sequence, letter.record)
+                                : apply(letter, context, state, out));
+            } catch (RuntimeException e) {
+                throw consumer == null ? e : new ChannelFaultException(consumer.channel(), e);
+            }
         }
         streams.finish();
         return CommandResult.of(ReplyProto.newBuilder().setDeadLetters(replies).build(), out);

@@ -9,6 +9,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.UnreportedChanges;
+import io.stanchion.raftsm.model.ChannelFaultException;
 import io.stanchion.raftsm.model.Consumer;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.JetStreamMember;
@@ -104,11 +105,15 @@ record ReportProgress(long term, List<ConsumerProgress> consumers) implements Co
             if (consumer == null) {
                 continue;
             }
-            consumer.update(report);
-            Resending.onReport(consumer, term, report.getResendIndex());
-            JetStreamMember member = consumer.jetStreamMember();
-            if (member != null && report.hasJetStream()) {
-                member.update(report.getJetStream(), out);
+            try {
+                consumer.update(report);
+                Resending.onReport(consumer, term, report.getResendIndex());
+                JetStreamMember member = consumer.jetStreamMember();
+                if (member != null && report.hasJetStream()) {
+                    member.update(report.getJetStream(), out);
+                }
+            } catch (RuntimeException e) {
+                throw new ChannelFaultException(consumer.channel(), e);
             }
         }
         return CommandResult.of(out);

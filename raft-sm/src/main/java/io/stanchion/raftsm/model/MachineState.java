@@ -306,7 +306,11 @@ public final class MachineState {
     public boolean enforceLimits(Collection<Channel> limited, EffectCollector out) {
         int runs = Channel.RUNS_DROPPED_MAX;
         for (Channel channel : limited) {
-            runs = channel.enforce(runs, out);
+            try {
+                runs = channel.enforce(runs, out);
+            } catch (RuntimeException e) {
+                throw new ChannelFaultException(channel, e);
+            }
             if (runs == 0) {
                 out.add(new TrimUnfinished());
                 return false;
@@ -463,6 +467,11 @@ public final class MachineState {
         return header.newChannelId();
     }
 
+    /** Greater than the ID of any existing channel or stream. */
+    public long nextChannelId() {
+        return header.nextChannel;
+    }
+
     public InactivityTimers inactivityTimers() {
         return inactivityTimers;
     }
@@ -503,8 +512,7 @@ public final class MachineState {
     }
 
     /** A channel of NATS Streaming, or that of a stream. */
-    @Nullable
-    Channel channelById(long id) {
+    public @Nullable Channel channelById(long id) {
         Stream stream = streams.byId(id);
         return stream == null ? channels.byId(id) : stream.channel();
     }

@@ -515,9 +515,13 @@ public final class Streams {
     private boolean enforceInTurns(EffectCollector out) {
         List<Stream> beyond = new ArrayList<>();
         for (Stream stream : byId.values()) {
-            stream.expireIds(out);
-            if (stream.isBeyondLimits(out)) {
-                beyond.add(stream);
+            try {
+                stream.expireIds(out);
+                if (stream.isBeyondLimits(out)) {
+                    beyond.add(stream);
+                }
+            } catch (RuntimeException e) {
+                throw new ChannelFaultException(stream.channel(), e);
             }
         }
         Collections.rotate(beyond, (int) ((out.timeNanos() * HASH_FACTOR) >>> Integer.SIZE));
@@ -531,7 +535,11 @@ public final class Streams {
         accounts.forEach(account -> work.put(account, WorkBudget.ofShare(accounts.size())));
         boolean isFinished = true;
         for (Stream stream : beyond) {
-            isFinished &= work.containsKey(stream.account()) && stream.enforce(out);
+            try {
+                isFinished &= work.containsKey(stream.account()) && stream.enforce(out);
+            } catch (RuntimeException e) {
+                throw new ChannelFaultException(stream.channel(), e);
+            }
         }
         work = ofCommands;
         return isFinished;
@@ -541,10 +549,14 @@ public final class Streams {
     public void beginTerm(EffectCollector out) {
         staged.requestTicks(out);
         for (Stream stream : byId.values()) {
-            stream.channel().markAllDeliverable();
-            stream.requestTicks(out);
-            if (stream.isBeyondLimits(out)) {
-                out.add(new TrimUnfinished());
+            try {
+                stream.channel().markAllDeliverable();
+                stream.requestTicks(out);
+                if (stream.isBeyondLimits(out)) {
+                    out.add(new TrimUnfinished());
+                }
+            } catch (RuntimeException e) {
+                throw new ChannelFaultException(stream.channel(), e);
             }
         }
     }

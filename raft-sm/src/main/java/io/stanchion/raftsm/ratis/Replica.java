@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
+import io.stanchion.proto.mark.RefusalMark;
 import io.stanchion.raftsm.command.BatchApplier;
+import io.stanchion.raftsm.command.CommandCursor;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ImportPhase;
 import io.stanchion.raftsm.model.LinkAssignment;
@@ -130,9 +132,13 @@ final class Replica {
         return store.position();
     }
 
+    CommandCursor newCursor(LogEntryProto entry, List<RefusalMark> marks) {
+        return new CommandCursor(entry.getTerm(), entry.getIndex(), marks, state);
+    }
+
     /** @param content of the entry, unencrypted */
-    Applied apply(LogEntryProto entry, ByteString content) {
-        BatchApplier.Result result = change(entry.getTerm(), entry.getIndex(), parse(content), content.size());
+    Applied apply(LogEntryProto entry, ByteString content, CommandCursor cursor) {
+        BatchApplier.Result result = change(entry.getTerm(), entry.getIndex(), parse(content), content.size(), cursor);
         store.applied(state, new LogPosition(entry.getTerm(), entry.getIndex()), content.size());
         feed.onReadable(entry.getIndex());
         totals = state.totals();
@@ -154,11 +160,11 @@ final class Replica {
                 : Stream.concat(ofStreams.stream(), ofDigests.stream()).toList();
     }
 
-    private BatchApplier.Result change(long term, long index, Batch batch, int bytes) {
+    private BatchApplier.Result change(long term, long index, Batch batch, int bytes, CommandCursor cursor) {
         changing.lock();
         try {
             feed.onChanged(index);
-            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state, new CommandTimer());
+            BatchApplier.Result result = BatchApplier.apply(term, index, batch, state, cursor, new CommandTimer());
             store.takeRuns(state, bytes);
             return result;
         } finally {

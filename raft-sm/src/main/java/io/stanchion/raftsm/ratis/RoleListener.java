@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.proto.mark.RefusalMark;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.store.LogPosition;
@@ -32,6 +33,14 @@ public interface RoleListener {
 
     /** An entry is about to be applied, or is the last one in the database that was opened. On the apply thread. */
     default void onCommitted(LogPosition entry) {}
+
+    /** The commands that apply must refuse. Asked after {@link #onCommitted}, on the apply thread. */
+    default List<RefusalMark> refusalMarks() {
+        return List.of();
+    }
+
+    /** This node has won an election, and has sent no request as the leader yet. On a thread of Ratis. */
+    default void onElected() {}
 
     /** The applied index has advanced. On the apply thread, or on the thread that opens the database. */
     default void onApplied() {}

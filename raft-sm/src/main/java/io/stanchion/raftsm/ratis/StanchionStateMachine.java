@@ -2,6 +2,8 @@ package io.stanchion.raftsm.ratis;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.DecryptionException;
+import io.stanchion.raftsm.command.ApplyException;
+import io.stanchion.raftsm.command.CommandCursor;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.Sessions;
 import io.stanchion.raftsm.model.row.Digest;
@@ -235,11 +237,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
         try {
             setup.role().beforeWrite();
             setup.role().onCommitted(new LogPosition(entry.getTerm(), entry.getIndex()));
-            long begin = System.nanoTime();
-            Replica.Applied applied = running().apply(entry, content(transaction));
-            applyDurations.add(System.nanoTime() - begin);
-            // first the events: an applied index promises that this node listens on the subjects of its streams
-            applied.events().forEach(setup.role()::onReplicaEvent);
+            Replica.Applied applied = apply(entry, content(transaction));
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             setup.role().onApplied();
             if (leadingTerm == NOT_LEADING) {
@@ -252,12 +250,32 @@ public final class StanchionStateMachine extends BaseStateMachine {
         } catch (DecryptionException e) {
             fault("entry " + entry.getIndex() + " of term " + entry.getTerm() + " " + e.getMessage(), e);
             throw e;
+        } catch (ApplyException e) {
+            fault("can't apply " + e.getMessage(), e);
+            throw e;
         } catch (NewerVersionException e) {
             fault(String.valueOf(e.getMessage()), e);
             throw e;
         } catch (RuntimeException | Error e) {
             fault("can't apply entry " + entry.getIndex() + " of term " + entry.getTerm(), e);
             throw e;
+        }
+    }
+
+    private Replica.Applied apply(LogEntryProto entry, ByteString content) {
+        Replica running = running();
+        CommandCursor cursor = running.newCursor(entry, setup.role().refusalMarks());
+        try {
+            long begin = System.nanoTime();
+            Replica.Applied applied = running.apply(entry, content, cursor);
+            applyDurations.add(System.nanoTime() - begin);
+            // first the events: an applied index promises that this node listens on the subjects of its streams
+            applied.events().forEach(setup.role()::onReplicaEvent);
+            return applied;
+        } catch (DecryptionException | NewerVersionException e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            throw cursor.failure(e);
         }
     }
 
@@ -394,6 +412,9 @@ public final class StanchionStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
         isAnotherLeading = leader != null && !leader.equals(member.getPeerId());
+        if (member.getPeerId().equals(leader)) {
+            setup.role().onElected();
+        }
         setup.role().onLeaderChanged(leader == null ? "" : RaftPeerIds.nodeId(leader));
     }
 

@@ -15,8 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -39,6 +41,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
 
     private final RaftPeerClient link;
     private final LogReader reader;
+    private final RequestGuard guard;
     private final LeaseConfirmations confirmations;
     private final ElectionBackoff backoff;
 
@@ -67,10 +70,12 @@ final class NettyLogAppender extends CorrectedLogAppender {
             RaftPeerClient link,
             LogReader reader,
             LeaseConfirmations confirmations,
-            ElectionBackoff backoff) {
+            ElectionBackoff backoff,
+            RequestGuard guard) {
         super(server, leader, follower);
         this.link = link;
         this.reader = reader;
+        this.guard = guard;
         this.confirmations = confirmations;
         this.backoff = backoff;
     }
@@ -193,7 +198,7 @@ final class NettyLogAppender extends CorrectedLogAppender {
             progress.onSnapshotRequested();
             link.send(
                     RaftCallType.INSTALL_SNAPSHOT,
-                    newInstallSnapshotNotificationRequest(firstAvailable),
+                    guarded(newInstallSnapshotNotificationRequest(firstAvailable)),
                     this::onInstallReply);
             return false;
         }
@@ -255,14 +260,14 @@ final class NettyLogAppender extends CorrectedLogAppender {
         getFollower().updateLastRpcSendTime(count == 0);
         Listener<AppendEntriesReplyProto> listener = (reply, failure) -> onAppendReply(sent, reply, failure);
         if (isUrgent) {
-            link.sendUrgently(RaftCallType.APPEND_ENTRIES, request, (reply, failure) -> {
+            link.sendUrgently(RaftCallType.APPEND_ENTRIES, guarded(request), (reply, failure) -> {
                 if (reply != null) {
                     backoff.onDelay("the reply to a heartbeat", sent.time().elapsedTimeMs());
                 }
                 listener.accept(reply, failure);
             });
         } else {
-            link.send(RaftCallType.APPEND_ENTRIES, request, listener);
+            link.send(RaftCallType.APPEND_ENTRIES, guarded(request), listener);
         }
         progress.onSent(sent);
         if (count > 0) {
@@ -422,5 +427,18 @@ final class NettyLogAppender extends CorrectedLogAppender {
             getLeaderState().checkHealth(getFollower());
             runIteration();
         }
+    }
+
+    private AppendEntriesRequestProto guarded(AppendEntriesRequestProto request) {
+        RaftRpcRequestProto header = guard.asLeader(request.getServerRequest());
+        return header.equals(request.getServerRequest())
+                ? request
+                : request.toBuilder().setServerRequest(header).build();
+    }
+
+    private InstallSnapshotRequestProto guarded(InstallSnapshotRequestProto request) {
+        return request.toBuilder()
+                .setServerRequest(guard.asLeader(request.getServerRequest()))
+                .build();
     }
 }

@@ -103,7 +103,8 @@ public final class NettyRpcType implements RpcType {
                     rpc.link(follower.getPeer()),
                     rpc.newReader(server.getRaftLog()),
                     rpc.confirmations(),
-                    rpc.backoff());
+                    rpc.backoff(),
+                    settings.guard());
             rpc.register(appender);
             return appender;
         }

@@ -101,7 +101,9 @@ final class RaftRequestHandler {
     }
 
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        return follower.installSnapshot(divisionOf(request.getServerRequest()), request);
+        RaftServer.Division division = divisionOf(request.getServerRequest());
+        guard.beforeInstall(division, request);
+        return follower.installSnapshot(division, request);
     }
 
     private RaftServer.Division divisionOf(RaftRpcRequestProto request) throws IOException {

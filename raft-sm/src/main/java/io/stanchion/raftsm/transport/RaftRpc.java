@@ -290,11 +290,11 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        settings.guard().beforeVote(request);
+        RequestVoteRequestProto guarded = settings.guard().asCandidate(request);
         elections.onVoteRequested(request);
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         Timestamp sent = Timestamp.currentTime();
-        CompletableFuture<RequestVoteReplyProto> answer = linkTo(voter).request(RaftCallType.REQUEST_VOTE, request);
+        CompletableFuture<RequestVoteReplyProto> answer = linkTo(voter).request(RaftCallType.REQUEST_VOTE, guarded);
         var unused = answer.thenAccept(reply -> elections.onVoteReply(request, reply, sent.elapsedTimeMs()));
         return await(voter, answer);
     }

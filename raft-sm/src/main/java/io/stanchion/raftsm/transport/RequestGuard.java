@@ -2,6 +2,8 @@ package io.stanchion.raftsm.transport;
 
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
 
@@ -17,9 +19,22 @@ public interface RequestGuard {
 
         @Override
         public void beforeConfirm(long leaderTerm, long index) {}
+
+        @Override
+        public void beforeInstall(RaftServer.Division division, InstallSnapshotRequestProto request) {}
+
+        @Override
+        public RequestVoteRequestProto asCandidate(RequestVoteRequestProto request) {
+            return request;
+        }
+
+        @Override
+        public RaftRpcRequestProto asLeader(RaftRpcRequestProto header) {
+            return header;
+        }
     };
 
-    /** A candidate asks for a vote or a pre-vote. It may be this server, which has voted for itself. */
+    /** Another server asks for a vote or a pre-vote. */
     void beforeVote(RequestVoteRequestProto request) throws IOException;
 
     /** Entries or a heartbeat have arrived, and Ratis has not seen them yet. */
@@ -27,4 +42,13 @@ public interface RequestGuard {
 
     /** The entries up to this index are on disk, and the leader is about to learn that. */
     void beforeConfirm(long leaderTerm, long index) throws IOException;
+
+    /** A leader tells this server to pull a checkpoint. */
+    void beforeInstall(RaftServer.Division division, InstallSnapshotRequestProto request) throws IOException;
+
+    /** This server asks for a vote or a pre-vote, and has voted for itself. Returns the request to send. */
+    RequestVoteRequestProto asCandidate(RequestVoteRequestProto request) throws IOException;
+
+    /** Returns the header to send with a request to a follower: the same object, unless the guard adds something. */
+    RaftRpcRequestProto asLeader(RaftRpcRequestProto header);
 }

@@ -1,6 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.TickProto;
 
 /**
@@ -63,11 +64,12 @@ final class PauseDetector {
     private void ask(long now) {
         long question = standstills;
         retryNanos = now + Proposer.RETRY_NANOS;
-        proposer.propose(QUESTION, reply -> onReply(question, reply.hasRefusal()));
+        proposer.propose(QUESTION, reply -> onReply(question, reply.getRefusal().getCode()));
     }
 
-    private void onReply(long question, boolean isRefused) {
-        if (question == standstills && !isRefused) {
+    private void onReply(long question, Refusal.Code refusal) {
+        boolean isCommitted = refusal == Refusal.Code.NONE || refusal == Refusal.Code.MARKED_BY_OPERATOR;
+        if (question == standstills && isCommitted) {
             answered = question;
             retryNanos = DeadlineQueue.NONE;
         }

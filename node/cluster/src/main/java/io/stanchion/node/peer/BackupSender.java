@@ -9,12 +9,10 @@ import io.stanchion.proto.peer.CheckpointFile;
 import io.stanchion.proto.peer.CheckpointOrigin;
 import io.stanchion.raftsm.store.Checkpoint;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +73,7 @@ final class BackupSender implements Runnable {
                 : Set.of();
         List<Path> files = checkpoint.files();
         for (Path file : files) {
-            CheckpointFile described = describe(file);
+            CheckpointFile described = BackupSource.describe(file);
             if (Checkpoint.isImmutable(described.getName()) && held.contains(described)) {
                 chunks.send(CheckpointChunk.newBuilder()
                         .setFile(described.toBuilder().setHeld(true))
@@ -85,13 +83,5 @@ final class BackupSender implements Runnable {
             }
         }
         chunks.end(checkpoint, files.size());
-    }
-
-    private static CheckpointFile describe(Path file) throws IOException {
-        return CheckpointFile.newBuilder()
-                .setName(String.valueOf(file.getFileName()))
-                .setSize(Files.size(file))
-                .setModifiedNanos(Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS))
-                .build();
     }
 }

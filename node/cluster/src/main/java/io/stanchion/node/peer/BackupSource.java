@@ -1,8 +1,12 @@
 package io.stanchion.node.peer;
 
+import io.stanchion.proto.peer.CheckpointFile;
 import io.stanchion.proto.peer.CheckpointOrigin;
 import io.stanchion.raftsm.store.Checkpoint;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 /** Provides checkpoints for backups. Thread-safe. */
 public interface BackupSource {
@@ -19,4 +23,13 @@ public interface BackupSource {
 
     /** Whether this node cannot spare the disk space that a checkpoint takes. */
     boolean isDiskShort();
+
+    /** A later backup recognises a file by this description. */
+    static CheckpointFile describe(Path file) throws IOException {
+        return CheckpointFile.newBuilder()
+                .setName(String.valueOf(file.getFileName()))
+                .setSize(Files.size(file))
+                .setModifiedNanos(Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS))
+                .build();
+    }
 }

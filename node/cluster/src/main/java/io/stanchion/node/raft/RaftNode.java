@@ -120,11 +120,12 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
         TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort(), limitCounters)
-                .guardedBy(new LostCommitGuard(data.marks(), onLoss));
+                .guardedBy(new LostCommitGuard(data.marks(), data.refusedCommands(), onLoss));
         if (settings.isLasting()) {
             data.log().storeMarks();
         }
         data.log().closePastTerms();
+        data.refusedCommands().load(data.marks().committed().index());
         wasStarted = true;
         RaftServer built = RaftServer.newBuilder()
                 .setParameters(NettyRpcType.use(properties, transport.with(addresses::relocate)))

@@ -42,7 +42,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** The directory with the JWTs that were fetched from an account server. */
     public static final String ACCOUNTS = "accounts";
 
-    private static final List<String> DATA = List.of("raft", "db", "install", "serve");
+    private static final List<String> DATA = List.of("raft", "db", "install", "serve", RefusedCommandsFile.NAME);
     private static final List<String> OWN_FILES = List.of(
             NodeIdentityFile.FILE,
             NodeIdentityFile.FILE + AtomicFileWriter.NEXT,
@@ -64,6 +64,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     private final Lock quarantineLock = new ReentrantLock();
     private final QuarantineDirectory quarantine;
     private final RaftLogDirectory storedLog;
+    private final RefusedCommands refusedCommands;
     private volatile String quarantineReason;
 
     /** The membership stage of the node that owns this directory. */
@@ -87,6 +88,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
         this.keyCheck = keyCheck;
         this.root = root;
         this.lock = lock;
+        this.refusedCommands = new RefusedCommands(root);
         this.identity = new IdentityFile(root, found);
         this.storedLog = new RaftLogDirectory(root, identity);
         this.earlierIncarnation = found.incarnations().compared();
@@ -198,6 +200,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
 
     private static boolean isOwn(String name) {
         return OWN_FILES.contains(name)
+                || name.startsWith(RefusedCommandsFile.NAME)
                 || RaftLogDirectory.isOwn(name)
                 || QuarantineDirectory.isOwn(name)
                 || SharedDirectoryLock.isOwn(name);
@@ -260,6 +263,10 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** Whether there are files of the Raft log: entries, or at least a vote. */
     public boolean hasLog() throws IOException {
         return isFilled(raft());
+    }
+
+    public RefusedCommands refusedCommands() {
+        return refusedCommands;
     }
 
     public RaftLogDirectory log() {

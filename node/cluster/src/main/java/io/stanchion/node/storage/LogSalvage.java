@@ -171,6 +171,7 @@ public final class LogSalvage {
                 .recordAccepted(database.index()); // the new log begins behind it
         FileOperations.rename(data.raft(), DataDirectory.logIn(original));
         FileOperations.rename(work, data.raft());
+        RefusedCommandsFile.moveIfCorrupt(root, original);
         FileOperations.syncDirectory(original);
         data.marks().clear();
         data.marks().commit(database);

@@ -1,7 +1,6 @@
 package io.stanchion.node.storage;
 
 import io.stanchion.platform.FileOperations;
-import io.stanchion.raftsm.ratis.DryRunReplay;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.RaftConfigurationFile;
 import io.stanchion.raftsm.store.LogPosition;
@@ -75,6 +74,13 @@ public final class RaftLogStartupCheck {
         });
     }
 
+    /** As {@link #read(Path)}, but an incomplete entry counts as corrupt, so nothing is cut off. */
+    public static LogRange readUnchanged(Path raft) throws IOException {
+        return read(raft, (segment, readable) -> {
+            throw new CorruptDataException(readable.problem());
+        });
+    }
+
     static LogRange read(Path raft, TailCheck tailCheck) throws IOException {
         Optional<Path> current = current(raft);
         if (current.isEmpty()) {
@@ -120,20 +126,6 @@ public final class RaftLogStartupCheck {
         return current(raft)
                 .filter(directory -> Files.exists(directory.resolve(METADATA)))
                 .isPresent();
-    }
-
-    /**
-     * Applies all entries without storing anything. The files are not changed.
-     *
-     * @throws IOException if that is not possible
-     */
-    public static void dryRunReplay(Path raft, DryRunReplay dryRunReplay) throws IOException {
-        Optional<Path> current = current(raft);
-        if (current.isPresent()) {
-            for (LogSegmentFile segment : segments(current.get())) {
-                segment.read((bytes, entry) -> dryRunReplay.apply(bytes.parse(entry)));
-            }
-        }
     }
 
     /** Replaces the term and the vote in the directory of a group. Ratis must not be running. */

@@ -128,7 +128,7 @@ final class MembershipServices {
                 "node-stats", new SlowLeaderMonitor(replica.raft(), replica.group(), replica.machine(), links::send));
         this.attendance = new MembershipTask(config, replica.raft(), membership, disk, events, quarantine);
         this.reports = new ReplicaDataObserver(
-                config.cluster().isStandalone(), replica, links, quarantine, comparison, events, timers);
+                config, data.refusedCommands(), replica, links, quarantine, comparison, events, timers);
         replicaEvents.register(reports);
     }
 

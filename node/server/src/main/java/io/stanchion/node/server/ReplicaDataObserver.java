@@ -2,10 +2,14 @@ package io.stanchion.node.server;
 
 import io.stanchion.node.cluster.ClusterPeers;
 import io.stanchion.node.cluster.Quarantine;
+import io.stanchion.node.config.NodeConfig;
+import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.digest.ReplicaComparison;
 import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.raft.LostCommitsException;
 import io.stanchion.node.storage.CorruptDataException;
+import io.stanchion.node.storage.RefusedCommands;
+import io.stanchion.raftsm.command.ApplyException;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -16,7 +20,8 @@ import java.util.concurrent.Executor;
  * @param timers runs the reactions to membership changes, one at a time
  */
 record ReplicaDataObserver(
-        boolean isStandalone,
+        NodeConfig config,
+        RefusedCommands refused,
         LocalReplica replica,
         ClusterPeers links,
         Quarantine quarantine,
@@ -53,6 +58,9 @@ record ReplicaDataObserver(
     public void onFault(String what, Throwable cause) {
         if (cause instanceof LostCommitsException loss) {
             quarantine.onLostBatches(loss);
+        } else if (cause instanceof ApplyException failure) {
+            String home = "account \"" + config.accounts().streaming() + "\"";
+            events.onFault(what.replace(ApplyException.HOME_ACCOUNT, home) + ": " + recordFailure(failure), cause);
         } else {
             events.onFault(what, cause);
         }
@@ -65,10 +73,24 @@ record ReplicaDataObserver(
         String corruption = CorruptDataException.reasonIn(cause);
         if (corruption.isEmpty()) {
             events.onFault(what, cause);
-        } else if (isStandalone) {
+        } else if (config.cluster().isStandalone()) {
             quarantine.quarantineNow(corruption, cause);
         } else {
             quarantine.quarantine(corruption);
+        }
+    }
+
+    /** Returns the remedy. */
+    private String recordFailure(ApplyException failure) {
+        if (config.store() == NodeConfig.Store.MEMORY) {
+            return "start the node again, it keeps no log";
+        }
+        try {
+            refused.onFailure(failure.mark());
+            return refused.remedy();
+        } catch (IOException e) {
+            return "\"stanchion recover refuse\" needs a record of this, which cannot be written (" + IoErrors.of(e)
+                    + "); repair that, and start the node again";
         }
     }
 }

@@ -1,7 +1,10 @@
 package io.stanchion.node.server;
 
 import io.stanchion.node.server.jetstream.JetStreamNode;
+import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.RaftLogWatermarks;
+import io.stanchion.node.storage.RefusedCommands;
+import io.stanchion.proto.mark.RefusalMark;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.ratis.RoleListener;
@@ -25,6 +28,7 @@ final class ReplicaEventDispatcher implements RoleListener {
     private final List<Runnable> applyWatchers = new CopyOnWriteArrayList<>();
     private final Runnable writeGuard;
     private final RaftLogWatermarks marks;
+    private final RefusedCommands refused;
 
     /** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
     private volatile @Nullable JetStreamNode jetStream;
@@ -61,8 +65,9 @@ final class ReplicaEventDispatcher implements RoleListener {
     }
 
     /** @param writeGuard see {@link RoleListener#beforeWrite} */
-    ReplicaEventDispatcher(Runnable writeGuard, RaftLogWatermarks marks) {
-        this.marks = marks;
+    ReplicaEventDispatcher(Runnable writeGuard, DataDirectory data) {
+        this.marks = data.marks();
+        this.refused = data.refusedCommands();
         this.writeGuard = writeGuard;
     }
 
@@ -123,10 +128,26 @@ final class ReplicaEventDispatcher implements RoleListener {
     @Override
     public void onCommitted(LogPosition entry) {
         marks.commit(entry);
+        refused.beforeApply(entry.index());
+    }
+
+    @Override
+    public List<RefusalMark> refusalMarks() {
+        return refused.decided().getDecidedList();
+    }
+
+    @Override
+    public void onElected() {
+        try {
+            refused.onElected();
+        } catch (IOException e) {
+            onFault("the refused commands can't be recorded", e);
+        }
     }
 
     @Override
     public void onApplied() {
+        refused.onApplied();
         applyWatchers.forEach(Runnable::run);
     }
 

@@ -107,8 +107,7 @@ public final class StanchionNode implements AutoCloseable {
         this.timers = newTimers(closeStack);
         this.certificates = closeStack.add("certificates", new CertificateReloader(config));
         Accounts accounts = new Accounts(config.accounts().system(), config.memory());
-        ReplicaEventDispatcher reports =
-                new ReplicaEventDispatcher(group::guardWrite, storage.data().marks());
+        ReplicaEventDispatcher reports = new ReplicaEventDispatcher(group::guardWrite, storage.data());
         storage.data().marks().onSyncFailure(reports::onFault);
         this.links = new ClusterPeers(config, accounts, storage.data().incarnation());
 

@@ -3,12 +3,14 @@ package io.stanchion.node.cli.backup;
 import static io.stanchion.node.admin.HumanFormat.count;
 
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.peer.BackupSource;
 import io.stanchion.platform.Platform;
 import io.stanchion.proto.peer.CheckpointChunk;
 import io.stanchion.proto.peer.CheckpointEnd;
 import io.stanchion.proto.peer.CheckpointFile;
 import io.stanchion.proto.peer.CheckpointOrigin;
 import io.stanchion.raftsm.model.version.DataFormat;
+import io.stanchion.raftsm.store.Checkpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,7 +31,10 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     /** A killed backup loses the work of this time. */
     private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final int COPY_BYTES = 256 << 10;
+
     private final BackupStore store;
+    private final String heldDirectoryId;
     private final Map<CheckpointFile, BackupFileEntry> held;
     private final LongConsumer onProgress;
     private final List<BackupFileEntry> files = new ArrayList<>();
@@ -43,6 +48,7 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
     /** @param onProgress receives the number of bytes that were copied so far */
     BackupWriter(BackupDirectory dir, BackedUpFiles backedUpFiles, LongConsumer onProgress) {
         this.store = dir.store();
+        this.heldDirectoryId = backedUpFiles.directoryId();
         this.held = backedUpFiles.byDescription();
         this.onProgress = onProgress;
     }
@@ -132,6 +138,23 @@ final class BackupWriter implements AdminCalls.ChunkReader, AutoCloseable {
             note(known);
         } else {
             incoming = new Incoming(file);
+        }
+    }
+
+    /** Stores a file of this machine, unless an earlier backup has it. */
+    void copy(Path file) throws IOException {
+        CheckpointFile described = BackupSource.describe(file);
+        boolean isHeld = Checkpoint.isImmutable(described.getName())
+                && origin().getDirectoryId().equals(heldDirectoryId)
+                && held.containsKey(described);
+        begin(described.toBuilder().setHeld(isHeld).build());
+        if (!isHeld) {
+            try (FileChannel in = FileChannel.open(file)) {
+                ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
+                while (in.read(buffer.clear()) >= 0) {
+                    write(buffer.flip());
+                }
+            }
         }
     }
 

@@ -77,7 +77,7 @@ public final class ClusterBackupClient {
      * @param test whether the copy is opened before it counts as a backup
      */
     public Result take(PeerAddress contact, StatusReply seen, OpenTest test) throws IOException {
-        refuseOtherCluster(seen.getClusterId(), seen.getFoundedNanos());
+        refuseOtherCluster(directory, seen.getClusterId(), seen.getFoundedNanos());
         BackedUpFiles backedUpFiles = BackedUpFiles.find(directory);
         List<Candidate> candidates = candidates(contact, seen);
         candidates.sort(Comparator.comparing((Candidate node) -> !node.isReady())
@@ -102,7 +102,8 @@ public final class ClusterBackupClient {
                     String caveat = hasLeader
                             ? node.warning()
                             : "the cluster has no leader, so the last messages may be missing";
-                    return new Result(finish(seen.getClusterId(), writer, test), writer.copiedBytes(), caveat);
+                    return new Result(
+                            finish(directory, seen.getClusterId(), writer, test), writer.copiedBytes(), caveat);
                 } catch (IOException e) {
                     if (writer.hasBegun()) {
                         throw new IOException(
@@ -118,7 +119,7 @@ public final class ClusterBackupClient {
     }
 
     /** Backups of two clusters in one directory would replace each other. A cluster may continue the directory of its predecessor. */
-    private void refuseOtherCluster(String clusterId, long foundedNanos) throws IOException {
+    static void refuseOtherCluster(BackupDirectory directory, String clusterId, long foundedNanos) throws IOException {
         Instant founded = Instant.EPOCH.plusNanos(foundedNanos);
         List<String> conflicting = new ArrayList<>();
         for (Manifest backup : directory.backups()) {
@@ -162,7 +163,8 @@ public final class ClusterBackupClient {
         }
     }
 
-    private Manifest finish(String clusterId, BackupWriter writer, OpenTest test) throws IOException {
+    static Manifest finish(BackupDirectory directory, String clusterId, BackupWriter writer, OpenTest test)
+            throws IOException {
         CheckpointEnd end = writer.end();
         CheckpointOrigin origin = writer.origin();
         LogPosition position = new LogPosition(end.getTerm(), end.getIndex());
@@ -177,7 +179,7 @@ public final class ClusterBackupClient {
                 directory.free(Instant.ofEpochMilli(origin.getTimeMillis())),
                 position,
                 test == OpenTest.ALWAYS || directory.store().isLocal()
-                        ? verifyCopy(writer.files(), position, origin.getEncrypted())
+                        ? verifyCopy(directory, writer.files(), position, origin.getEncrypted())
                         : Manifest.Totals.UNKNOWN,
                 writer.files());
         directory.add(made);
@@ -185,7 +187,8 @@ public final class ClusterBackupClient {
     }
 
     /** Opens the copy as a node would, so that a backup that cannot be used is noticed now. */
-    private Manifest.Totals verifyCopy(List<BackupFileEntry> files, LogPosition position, boolean isEncrypted)
+    private static Manifest.Totals verifyCopy(
+            BackupDirectory directory, List<BackupFileEntry> files, LogPosition position, boolean isEncrypted)
             throws IOException {
         try (TempDatabase tempDatabase = new TempDatabase(directory, files)) {
             OfflineDatabaseReader.Content content =

@@ -44,7 +44,7 @@ final class TempDatabase implements AutoCloseable {
     }
 
     /** RocksDB's own log and lock, which are not data. */
-    private static boolean isOfProcess(Path file) {
+    static boolean isOfProcess(Path file) {
         String name = String.valueOf(file.getFileName());
         return name.equals("LOCK") || name.startsWith("LOG");
     }

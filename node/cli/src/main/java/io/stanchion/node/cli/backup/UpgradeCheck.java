@@ -1,12 +1,10 @@
 package io.stanchion.node.cli.backup;
 
 import io.stanchion.node.storage.DataDirectory;
-import io.stanchion.node.storage.DataDirectoryException;
-import io.stanchion.node.storage.DirectoryLock;
-import io.stanchion.node.storage.RaftLogStartupCheck;
+import io.stanchion.node.storage.StoppedNode;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
-import io.stanchion.raftsm.ratis.DryRunReplay;
+import io.stanchion.raftsm.ratis.OfflineReplay;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,27 +66,18 @@ public final class UpgradeCheck {
     private Result readNode(Path root) throws IOException, InterruptedException {
         String clusterId = DataDirectory.clusterOf(root);
         Encryption encryption = keys.of(clusterId);
-        try (DirectoryLock alone = lock(root);
+        try (StoppedNode node = new StoppedNode(root, "stop that node, or name a directory with backups instead");
                 TempDatabase copy = new TempDatabase(DataDirectory.databaseIn(root))) {
             OfflineDatabaseReader.readAll(copy.directory(), encryption);
             return OfflineDatabaseReader.open(copy.directory(), encryption, (state, position) -> {
-                DryRunReplay dryRunReplay = new DryRunReplay(state, position, encryption);
-                RaftLogStartupCheck.dryRunReplay(DataDirectory.logIn(root), dryRunReplay);
+                OfflineReplay replay = new OfflineReplay(
+                        state, position, encryption, node.readRefusedCommands().all());
+                node.replay(replay, Long.MAX_VALUE);
                 return new Result(
                         "the data of cluster " + clusterId,
                         Manifest.Totals.of(OfflineDatabaseReader.Content.of(state, position)),
-                        dryRunReplay.entries());
+                        replay.entries());
             });
-        }
-    }
-
-    private static DirectoryLock lock(Path root) throws IOException {
-        try {
-            return DirectoryLock.take(root);
-        } catch (DataDirectoryException e) {
-            throw new IOException(
-                    root + " is in use by another process; stop that node, or name a directory with backups instead",
-                    e);
         }
     }
 }

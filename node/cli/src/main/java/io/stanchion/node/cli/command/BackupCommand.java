@@ -8,20 +8,24 @@ import io.stanchion.node.cli.backup.ClusterBackupClient;
 import io.stanchion.node.cli.backup.ClusterBackupClient.OpenTest;
 import io.stanchion.node.cli.backup.Manifest;
 import io.stanchion.node.cli.backup.ProgressListener;
+import io.stanchion.node.cli.backup.StoppedNodeBackup;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.io.IoErrors;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.node.peer.PeerAddress;
+import io.stanchion.node.storage.StoppedNode;
 import io.stanchion.proto.peer.StatusReply;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.model.StreamTotals;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +36,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code stanchion backup}: copies the state of a running cluster into a directory, and manages the copies. */
+/** {@code stanchion backup}: copies the state of a running cluster or a stopped node into a directory, and manages the copies. */
 @Command(
         name = "backup",
         description = {
             "Copies the state of a running cluster or node into a directory or a bucket, without an interruption.",
+            "With --data, it copies the state of a stopped node.",
             "Later backups into the same directory copy only what is new. \"stanchion restore\" starts a new cluster from one."
         },
         mixinStandardHelpOptions = true,
@@ -63,6 +68,13 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                     "Downloads and opens a backup in a bucket before it replaces older ones. A backup in a directory is always opened.")
     private boolean isTested;
 
+    @Option(
+            names = "--data",
+            paramLabel = DIRECTORY,
+            description =
+                    "The data directory of a stopped node, to back up instead of a running one. Encrypted data needs -c.")
+    private @Nullable Path dataDirectory;
+
     @Mixin
     private ConnectionOptions connectionOptions = new ConnectionOptions();
 
@@ -81,30 +93,67 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
             throw new ParameterException(commandLine(), "--keep must be at least 1");
         }
         String target = directory;
-        return run(() -> {
-            AdminConnector connection = adminConnection();
-            PeerAddress node = connection.findAlive();
-            StatusReply seen = connection.calls().firstStatus(node.host(), node.port());
-            printedNanos = System.nanoTime();
-            try (BackupDirectory dir = location.openToWrite(target)) {
-                ClusterBackupClient.Result result = new ClusterBackupClient(
-                                dir, connection.calls(), AdminClient.caller(), this::printProgress)
-                        .take(node, seen, isTested ? OpenTest.ALWAYS : OpenTest.UNLESS_IN_BUCKET);
-                printResult(result);
-                if (!isTested && location.resolve(target).isS3()) {
-                    out().println(
-                                    "It was not opened as a test. Add --test for that, or run \"stanchion backup verify\".");
-                }
-                if (!result.warning().isEmpty()) {
-                    err().println("This backup may not be usable: " + result.warning() + ". Earlier ones are kept.");
-                    return false;
-                }
+        Path data = dataDirectory;
+        if (data != null && connectionOptions.hasPeers()) {
+            throw new ParameterException(
+                    commandLine(), "--data reads a stopped node, and --peer asks a running one; use only one of them");
+        }
+        OpenTest test = isTested ? OpenTest.ALWAYS : OpenTest.UNLESS_IN_BUCKET;
+        printedNanos = System.nanoTime();
+        return run(() -> data == null ? backUpRunning(target, test) : backUpStopped(data, target, test));
+    }
+
+    private boolean backUpRunning(String target, OpenTest test) throws IOException {
+        AdminConnector connection;
+        PeerAddress node;
+        try {
+            connection = adminConnection();
+            node = connection.findAlive();
+        } catch (IOException e) {
+            throw new IOException(reason(e) + "; to back up a stopped node, name its data directory with --data", e);
+        }
+        StatusReply seen = connection.calls().firstStatus(node.host(), node.port());
+        try (BackupDirectory dir = location.openToWrite(target)) {
+            ClusterBackupClient.Result result = new ClusterBackupClient(
+                            dir, connection.calls(), AdminClient.caller(), this::printProgress)
+                    .take(node, seen, test);
+            if (result.warning().isEmpty()) {
                 report(connection, seen.getClusterId());
-                printDropped(dir.drop(kept, result.backup()));
-                dir.lastOfOtherLogs(result.backup()).forEach(this::printKept);
             }
-            return true;
-        });
+            return conclude(result, dir, target);
+        }
+    }
+
+    private boolean backUpStopped(Path data, String target, OpenTest test) throws IOException {
+        try (StoppedNode node = new StoppedNode(data, "to back up a running node, leave out --data");
+                BackupDirectory dir = location.openToWrite(target)) {
+            Optional<String> file = connectionOptions.configFile();
+            Encryption encryption = file.isEmpty() ? Encryption.off() : encryption(file.get(), node.clusterId());
+            ClusterBackupClient.Result result =
+                    new StoppedNodeBackup(node, encryption, dir, out()::println).take(test, this::printProgress);
+            if (!node.otherMembers().isEmpty()) {
+                out().println(
+                                "This node's log ends at "
+                                        + result.backup().position().describe()
+                                        + ". Another member may have more: back up a majority of the nodes, and restore the backup with the highest term, then entry.");
+            }
+            return conclude(result, dir, target);
+        }
+    }
+
+    /** Prints the result. Returns whether the backup is good; only then are old ones deleted. */
+    private boolean conclude(ClusterBackupClient.Result result, BackupDirectory dir, String target) throws IOException {
+        printResult(result);
+        if (!isTested && location.resolve(target).isS3()) {
+            out().println("It was not opened as a test. Add --test for that, or run \"stanchion backup verify\".");
+        }
+        if (!result.warning().isEmpty()) {
+            err().println("This backup may not be usable: " + result.warning() + ". Earlier ones are kept.");
+            return false;
+        }
+        printDropped(dir.drop(kept, result.backup()));
+        dir.lastOfOtherLogs(result.backup()).forEach(this::printKept);
+        return true;
     }
 
     /** For the metric that the alert on missing backups watches. The backup is good even if no node hears of it. */

@@ -5,10 +5,12 @@ import static io.stanchion.node.admin.HumanFormat.count;
 import io.stanchion.node.cli.backup.BackupDirectory;
 import io.stanchion.node.cli.backup.UpgradeCheck;
 import io.stanchion.node.config.ProgramName;
+import io.stanchion.node.storage.StoppedNode;
 import io.stanchion.raftsm.cipher.Encryption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -65,7 +67,10 @@ public final class CheckUpgradeCommand extends BaseCommand implements Callable<I
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
             commandLine.getErr().println(version + " cannot take over: " + BackupCommand.reason(e));
-            commandLine.getErr().println("Nothing was changed. Let the nodes run with their present version.");
+            commandLine
+                    .getErr()
+                    .println("Nothing was changed. "
+                            + applyFailure().orElse("Let the nodes run with their present version."));
             return STATUS_REFUSED;
         }
     }
@@ -82,5 +87,9 @@ public final class CheckUpgradeCommand extends BaseCommand implements Callable<I
 
     private Encryption encryption(String clusterId) throws IOException {
         return configFile == null ? Encryption.off() : BackupCommand.encryption(configFile, clusterId);
+    }
+
+    private Optional<String> applyFailure() {
+        return directory.contains("://") ? Optional.empty() : StoppedNode.applyFailure(Path.of(directory));
     }
 }

@@ -59,6 +59,10 @@ final class ConnectionOptions {
         return Optional.ofNullable(configFile);
     }
 
+    boolean hasPeers() {
+        return !peers.isEmpty();
+    }
+
     boolean isGiven() {
         return !peers.isEmpty() || configFile != null;
     }

@@ -9,6 +9,7 @@ import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.LogSalvage;
 import io.stanchion.node.storage.NodeIdentityFile;
 import io.stanchion.node.storage.RaftLogDirectory;
+import io.stanchion.node.storage.StoppedNode;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.LogMessageExtractor;
@@ -26,8 +27,9 @@ import picocli.CommandLine.Parameters;
 /** {@code stanchion recover}: the decisions about damaged data that only an operator may take. */
 @Command(
         name = "recover",
+        subcommands = RefuseCommand.class,
         description = {
-            "Recovers a node whose data is damaged or in doubt.",
+            "Recovers a node whose data is damaged or in doubt, or that cannot apply a command.",
             "First try to start all nodes: a cluster repairs itself if a majority is intact. Run these commands on the"
                     + " machine of the node, as its user.",
             "If a majority has lost its disks, see \"stanchion cluster rebuild\"."
@@ -63,6 +65,7 @@ final class RecoverCommand extends BaseCommand {
     int salvage(@Mixin Source source) throws InterruptedException {
         try {
             print(DataDirectorySalvage.run(source.directory, source.encryption(), out()::println));
+            out().println(StoppedNode.applyFailure(source.directory).orElse("Start the node now."));
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
             return refuse(BackupCommand.reason(e));
@@ -82,7 +85,6 @@ final class RecoverCommand extends BaseCommand {
                     + " behind the damage: stanchion recover messages " + result.original() + " --from "
                     + (result.last() + 1));
         }
-        out().println("Start the node now.");
     }
 
     @Command(
@@ -92,6 +94,8 @@ final class RecoverCommand extends BaseCommand {
             },
             mixinStandardHelpOptions = true)
     int vote(@Parameters(paramLabel = "DIRECTORY", description = "The data directory of the node.") Path directory) {
+        StoppedNode.applyFailure(directory)
+                .ifPresent(failure -> err().println("A vote does not get a node past a failed command. " + failure));
         try {
             RaftLogDirectory.forceVote(directory);
             out().println("The node votes as soon as it reaches a majority, without waiting for the other nodes.");

@@ -16,10 +16,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.junit.jupiter.api.Test;
 
-final class DryRunReplayTest {
+final class OfflineReplayTest {
     private final Batches batches = new Batches();
     private final MachineState state = new MemoryStore().restore();
-    private final DryRunReplay replay = new DryRunReplay(state, LogPosition.NONE, Encryption.off());
+    private final OfflineReplay replay = new OfflineReplay(state, new LogPosition(1, 0), Encryption.off(), List.of());
 
     @Test
     void shouldApplyEachBatchOfAMergedEntry() throws IOException {
