@@ -60,6 +60,15 @@ groups:
             The data of node {{ $labels.instance }} is more than two minutes old. If another node fails now, the cluster may stop.
             Run "stanchion cluster status" to see whether this node is catching up.
 
+      - alert: StanchionInternalError
+        expr: stanchion_suspended_consumers > 0 or increase(stanchion_internal_errors_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            An internal error on node {{ $labels.instance }} has ended a connection or a request, or has suspended a consumer.
+            Search its log for "internal error". A suspended consumer continues after "stanchion cluster transfer".
+
       - alert: StanchionReplicaCorrupt
         expr: stanchion_quarantined == 1 or increase(stanchion_digest_mismatches_total[15m]) > 0
         labels:

@@ -35,6 +35,7 @@ public enum Limit {
     IMPORT_FAN_OUT(Action.CLOSES),
     PENDING_REPLIES(Action.DROPS),
     TRACE_EVENTS(Action.DROPS),
+    MALFORMED_SUBJECT(Action.DROPS),
 
     // Links and other nodes
     LOAD_SHEDDING(Action.DROPS),

@@ -15,6 +15,12 @@ import org.slf4j.LoggerFactory;
 public final class LimitCounters {
     private final Map<Limit, AtomicLong> counts = new ConcurrentHashMap<>();
     private final Map<Limit, RateLimitedLogger> loggers = new ConcurrentHashMap<>();
+    private final IsolatedFaults faults = new IsolatedFaults(System::nanoTime);
+
+    /** The internal errors of the same node. */
+    public IsolatedFaults faults() {
+        return faults;
+    }
 
     /**
      * Counts one action, and logs it with a rate limit.

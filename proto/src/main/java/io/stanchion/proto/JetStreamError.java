@@ -74,6 +74,13 @@ public enum JetStreamError {
 
     // Channels of NATS Streaming
     CHANNEL_NOT_PERMITTED(10003, 30, 400, "permissions violation for this channel or client ID of NATS Streaming"),
+    INTERNAL_STREAM(10003, 110, 400, "the server keeps its MQTT state in stream {}"),
+    HEADER_NOT_PERMITTED(10003, 111, 400, "permissions violation for header {}"),
+    CONSUMER_SUSPENDED(
+            10012,
+            110,
+            500,
+            "the consumer is suspended after an internal error; reset it, or ask an operator to change the leader"),
     DURABLE_OF_ANOTHER_USER(10003, 31, 400, "this durable of NATS Streaming belongs to another user"),
     SUBJECTS_OF_CHANNELS(
             10003,

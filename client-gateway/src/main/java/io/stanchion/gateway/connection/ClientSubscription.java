@@ -1,6 +1,7 @@
 package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.connection.status.ClientSubscriptionStatus;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
@@ -271,6 +272,11 @@ final class ClientSubscription implements Subscriber, TraceAware {
                 && authorizer.login().isSameUser(recipient.login())) {
             reserve();
         }
+    }
+
+    @Override
+    public void onFault() {
+        writer.outbound().abort(CloseReason.WRITE_ERROR);
     }
 
     @Override

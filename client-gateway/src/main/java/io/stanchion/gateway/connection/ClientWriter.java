@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.wire.ConnectOptions;
 import io.stanchion.gateway.wire.MessageLine;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.Limit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +72,9 @@ sealed class ClientWriter permits MqttWriter {
     }
 
     void write(Message message, ClientSubscription subscription) {
+        if (!checkSubjects(message)) {
+            return;
+        }
         MessageLine line = loopContext.lineOf(message);
         boolean withHeaders = line.isWithHeaders(options.headers());
         int bytes = message.content().readableBytes() - (withHeaders ? 0 : message.headerBytes());
@@ -84,7 +88,7 @@ sealed class ClientWriter permits MqttWriter {
     }
 
     void write(MessagePage page, ClientSubscription subscription) {
-        if (ProtocolTrace.isOn()) {
+        if (ProtocolTrace.isOn() || !page.hasEncodableSubjects()) {
             page.forEach(message -> write(JetStreamDelivery.forClient(message), subscription));
             return;
         }
@@ -100,6 +104,22 @@ sealed class ClientWriter permits MqttWriter {
 
     /** Writes a status message of the server, which has headers and does not count as a delivery. */
     void writeStatus(Message status, ClientSubscription subscription) {
-        outbound.append(status, loopContext.lineOf(status), true, subscription.sidBytes());
+        if (checkSubjects(status)) {
+            outbound.append(status, loopContext.lineOf(status), true, subscription.sidBytes());
+        }
+    }
+
+    private boolean checkSubjects(Message message) {
+        boolean areValid = message.hasEncodableSubjects();
+        if (!areValid) {
+            loopContext
+                    .limitCounters()
+                    .record(
+                            Limit.MALFORMED_SUBJECT,
+                            "{} - skipped a message whose subject or reply is empty or has white space subject={}",
+                            name,
+                            message.subject());
+        }
+        return areValid;
     }
 }

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
+import io.stanchion.limit.LimitCounters;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class EventLoopContext {
     private final MessageLine line = new MessageLine();
     private final TrafficCounters traffic = new TrafficCounters();
     private final LongSupplier nanoTime;
+    private final LimitCounters limitCounters;
     private final Map<String, AccountTimeShares> accounts = new ConcurrentHashMap<>();
     private final Queue<OutboundBuffer> touched = new MpscUnboundedArrayQueue<>(QUEUE_CHUNK);
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
@@ -45,6 +47,7 @@ public final class EventLoopContext {
         this.matchCache = new MatchCache(ROUTES);
         gateway.metrics().add(traffic);
         this.nanoTime = gateway::nanoTime;
+        this.limitCounters = gateway.limitCounters();
         EventLoopIteration.begin(loop);
     }
 
@@ -55,6 +58,10 @@ public final class EventLoopContext {
     /** All connections that have not logged in count as one account. */
     public AccountTimeShares beforeLogin() {
         return account("");
+    }
+
+    LimitCounters limitCounters() {
+        return limitCounters;
     }
 
     public EventLoop loop() {

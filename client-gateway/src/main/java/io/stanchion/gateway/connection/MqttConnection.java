@@ -15,6 +15,7 @@ import io.stanchion.gateway.mqtt.MqttTransport;
 import io.stanchion.gateway.mqtt.SessionException;
 import io.stanchion.gateway.mqtt.Topics;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -81,12 +82,21 @@ final class MqttConnection implements MqttTransport {
 
     @Override
     public void execute(Runnable task) {
-        tasks.add(task);
+        tasks.add(() -> runOrClose(task));
         if (!isScheduled.getAndSet(true)) {
             loopContext.tryExecute(() -> {
                 isScheduled.set(false);
                 tasks.run();
             });
+        }
+    }
+
+    private void runOrClose(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            gateway.limitCounters().faults().record(Unit.CONNECTION, "closing an MQTT connection", e);
+            close(SessionException.internalError());
         }
     }
 
@@ -145,7 +155,7 @@ final class MqttConnection implements MqttTransport {
 
     /** Logs a violation if the answer is no. The streaming service checks the permissions of a live sender, which a will does not have. */
     boolean mayPublish(SubjectMatch match) {
-        if (match.reachesService() || Topics.isInternal(match.subject())) {
+        if (match.reachesService() || !Topics.isPublishable(match.subject())) {
             login.logViolation(
                     "Publish Violation",
                     "Subject " + NatsLineEncoder.quoted(match.subject().toString()) + " is reserved");
@@ -199,7 +209,6 @@ final class MqttConnection implements MqttTransport {
                 switch (reason.kind()) {
                     case UNAVAILABLE, STORAGE_FULL -> CloseReason.SESSION_UNAVAILABLE;
                     case REPLACED -> CloseReason.DUPLICATE_CLIENT_ID;
-                    case OF_ANOTHER_USER -> CloseReason.AUTHENTICATION_FAILURE;
                 });
     }
 

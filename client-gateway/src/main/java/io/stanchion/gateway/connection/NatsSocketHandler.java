@@ -13,17 +13,15 @@ import io.stanchion.gateway.websocket.FrameReader;
 import io.stanchion.gateway.websocket.FrameViolation;
 import io.stanchion.gateway.websocket.InflationBurstEvent;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The Netty handler of one socket. Forwards events and bytes to a {@link Connection}. */
 public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
-    private static final Logger log = LoggerFactory.getLogger(NatsSocketHandler.class);
 
     private final GatewayContext gateway;
     private final ClientPortSettings port;
@@ -118,7 +116,7 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         boolean isTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException;
         if (!isTls && !(cause instanceof IOException)) {
-            log.error("closing a connection after an internal error", cause);
+            gateway.limitCounters().faults().record(Unit.CONNECTION, "closing a client connection", cause);
         }
         if (connection != null) {
             connection.onSocketClosed(CloseReason.READ_ERROR);

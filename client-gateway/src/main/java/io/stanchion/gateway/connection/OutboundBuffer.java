@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.flow.DeliveryQueue;
 import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.wire.MessageLine;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -188,7 +189,15 @@ public final class OutboundBuffer {
     private boolean appendBatch(IntPredicate mayContinue) {
         for (QueuedDelivery next = deliveries.poll(); next != null; next = deliveries.poll()) {
             reservedBytes.addAndGet(-next.budgetBytes());
-            next.write();
+            try {
+                next.write();
+            } catch (RuntimeException e) { // the loop has other connections to flush
+                loopContext
+                        .limitCounters()
+                        .faults()
+                        .record(Unit.CONNECTION, "closing the connection to " + socket.remoteAddress(), e);
+                abort(CloseReason.WRITE_ERROR);
+            }
             if (!mayContinue.test(next.budgetBytes())) {
                 return false;
             }

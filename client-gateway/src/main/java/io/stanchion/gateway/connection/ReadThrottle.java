@@ -9,11 +9,10 @@ import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.wire.IncrementalParser;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pauses the reading of a client's socket (back-pressure). The input is a {@link ResumableJob}, so it waits for the turn of its account, and
@@ -24,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * the saturation ends, where {@link BufferMemoryEvictor} counts it. Owned by the connection's event loop.
  */
 final class ReadThrottle {
-    private static final Logger log = LoggerFactory.getLogger(ReadThrottle.class);
-
     private static final long BRIEF_PAUSE_MILLIS = 5;
 
     /** Per connection, until the saturation ends. Its first request may be larger. */
@@ -128,7 +125,7 @@ final class ReadThrottle {
             apply();
         } catch (RuntimeException e) {
             // The pipeline has no handlers if the socket is closed already.
-            log.error("closing a connection after an internal error", e);
+            gateway.limitCounters().faults().record(Unit.CONNECTION, "closing a client connection", e);
             job.stopWaiting();
             connection.onSocketClosed(CloseReason.READ_ERROR);
             var unused = socket.close();

@@ -72,6 +72,20 @@ public final class JetStreamPageFormat {
         return bytes;
     }
 
+    /** The ack subjects of a page differ only in their numbers, so the first stands for all. */
+    static boolean hasEncodableSubjects(MessagePage page) {
+        byte[] bytes = page.array();
+        for (int i = 0; i < page.count(); i++) {
+            int subject = page.start(i) + LENGTHS_BYTES;
+            int reply = subject + subjectBytes(bytes, page.start(i));
+            if (!Subject.isOneArgument(bytes, subject, reply)
+                    || (i == 0 && !Subject.isOneArgument(bytes, reply, contentStart(bytes, 0)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static void writeInt(byte[] page, int at, int value) {
         page[at] = (byte) (value >> 24);
         page[at + 1] = (byte) (value >> 16);

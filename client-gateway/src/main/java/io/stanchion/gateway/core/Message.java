@@ -65,6 +65,11 @@ public record Message(
         return recipient != null && recipient.isOfStreaming();
     }
 
+    /** Whether a control line can carry the subject and the reply, see {@link Subject#isOneArgument()}. */
+    public boolean hasEncodableSubjects() {
+        return subject.isOneArgument() && (reply == null || reply.isOneArgument());
+    }
+
     /** Whether only some users may receive this message. */
     public boolean isPrivate() {
         return recipient != null && recipient.isPrivate();

@@ -77,6 +77,11 @@ public final class MessagePage {
         return recipient != null && !recipient.isOfStreaming();
     }
 
+    /** Whether a client can get all messages, see {@link Message#hasEncodableSubjects}. */
+    public boolean hasEncodableSubjects() {
+        return isOfJetStream() ? JetStreamPageFormat.hasEncodableSubjects(this) : subject.isOneArgument();
+    }
+
     public int count() {
         return ends.length;
     }

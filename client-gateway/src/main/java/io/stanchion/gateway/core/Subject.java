@@ -22,6 +22,9 @@ public final class Subject {
     /** Computed lazily, as in {@link String}; 0 before. A race only computes it twice. */
     private int hash;
 
+    /** Set once {@link #isOneArgument()} has been true. A race only checks twice. */
+    private boolean isChecked;
+
     private Subject(byte[] bytes) {
         this.bytes = bytes;
     }
@@ -129,6 +132,27 @@ public final class Subject {
             before = b;
         }
         return before == '.';
+    }
+
+    /**
+     * Whether a control line can carry this as one argument: it is not empty, and has no white space. A blank would shift the other arguments, and
+     * a line end would let the rest pass as another operation. Every encoder of control lines checks this.
+     */
+    public boolean isOneArgument() {
+        if (!isChecked && isOneArgument(bytes, 0, bytes.length)) {
+            isChecked = true;
+        }
+        return isChecked;
+    }
+
+    static boolean isOneArgument(byte[] source, int from, int to) {
+        for (int i = from; i < to; i++) {
+            byte b = source[i];
+            if (b <= ' ' && (b == ' ' || b == '\t' || b == '\r' || b == '\n')) {
+                return false;
+            }
+        }
+        return from < to;
     }
 
     /** Copies the bytes to {@code target}, which must have {@link #length} bytes of space from {@code offset}. */

@@ -94,6 +94,11 @@ public record SubjectRules(@Nullable List<Entry> allow, List<Entry> deny) {
         return false;
     }
 
+    /** Whether every subject that matches this pattern is permitted. */
+    public boolean permitsAllOf(Subject pattern) {
+        return permits(pattern) && !deniesAnyOf(pattern, null);
+    }
+
     /** Whether at least one subject that matches this pattern is denied. */
     public boolean deniesAnyOf(Subject pattern, @Nullable Subject group) {
         return deny.stream().anyMatch(entry -> entry.isFor(group) && entry.pattern.intersect(pattern) != null);

@@ -33,6 +33,9 @@ public interface Subscriber {
         return true;
     }
 
+    /** A delivery has thrown an exception. A client's connection ends, so that the client knows of the gap; a service only loses that request. */
+    default void onFault() {}
+
     /** The connection that has subscribed; null for a service or a pending request. */
     default @Nullable SubscriptionOwner receiver() {
         return null;

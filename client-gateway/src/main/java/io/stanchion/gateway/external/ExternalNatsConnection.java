@@ -20,6 +20,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
+import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
@@ -163,7 +164,7 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     @Override
     public SubscriptionHandle subscribe(
             Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
-        if (!pattern.isPattern()) {
+        if (!pattern.isPattern() || !pattern.isOneArgument() || (queueGroup != null && !queueGroup.isOneArgument())) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }
         Dispatcher dispatcher = scope == SubscriptionScope.SERVICE ? requests : replies;
@@ -202,6 +203,14 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     /** Blocks briefly if the outgoing queue is full; a message that still does not fit is lost. */
     @Override
     public boolean publish(Message message) {
+        if (!message.hasEncodableSubjects()) {
+            limitCounters()
+                    .record(
+                            Limit.MALFORMED_SUBJECT,
+                            "skipped a message whose subject or reply is empty or has white space subject={}",
+                            message.subject());
+            return false;
+        }
         ByteBuf content = message.content();
         int start = content.readerIndex() + message.headerBytes();
         byte[] payload = ByteBufUtil.getBytes(content, start, content.writerIndex() - start);

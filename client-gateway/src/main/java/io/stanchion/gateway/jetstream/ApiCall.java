@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.CommandProto;
@@ -30,15 +31,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One request of the JSON API, from its arrival to its response. It is charged to its user all that time. The thread that brings the request
  * starts the call; all further steps run on the threads {@code jetstream-api}, one after the other.
  */
 final class ApiCall {
-    private static final Logger log = LoggerFactory.getLogger(ApiCall.class);
 
     /** The heap that a call takes besides its subjects and its body. */
     private static final int OVERHEAD_BYTES = 1024;
@@ -62,7 +60,7 @@ final class ApiCall {
     /** Unlike {@link #permissions}, none for a client of another account. */
     private final Permissions channelPermissions;
 
-    private final boolean isInternal;
+    private final boolean isOfOperator;
     private final long source;
     private final @Nullable LinkAsSender link;
     private final long linkEpoch;
@@ -86,7 +84,8 @@ final class ApiCall {
         this.login = sender.login();
         this.permissions = SubjectAuthorizer.permissionsOf(sender);
         this.channelPermissions = sender.permissions();
-        this.isInternal = sender instanceof InternalClient;
+        this.isOfOperator =
+                sender instanceof InternalClient && sender.permissions().areAll();
         this.source = sender.source();
         this.link = Caller.linkOf(request);
         this.linkEpoch = link == null ? 0 : link.epoch();
@@ -121,19 +120,24 @@ final class ApiCall {
             } catch (ApiException e) {
                 fail(e.error());
             } catch (RuntimeException e) {
-                log.error("a JetStream request has failed endpoint={} account={}", endpoint(), service.account(), e);
+                recordFault(e);
                 fail(JetStreamError.UNAVAILABLE.toProto());
             }
         });
+    }
+
+    void recordFault(RuntimeException cause) {
+        String outcome = "a JetStream request has failed endpoint=" + endpoint() + " account=" + service.account();
+        service.router().limitCounters().faults().record(Unit.REQUEST, outcome, cause);
     }
 
     Owner user() {
         return Owner.of(service.account(), login.user(), source);
     }
 
-    /** Whether the node itself asks, for example for an operator. */
-    boolean isInternal() {
-        return isInternal;
+    /** Whether the node asks for an operator. The requests of a mirror or a source do not count, because a client has configured them. */
+    boolean isOfOperator() {
+        return isOfOperator;
     }
 
     ApiContext context() {

@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.JetStreamError;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +129,32 @@ final class ApiDispatcher {
         };
     }
 
+    /** The API only inspects an internal stream. The server and the admin commands write to the log directly, which no client can. */
+    private static void checkInternalStream(ApiCall call) throws ApiException {
+        String refusal = switch (call.endpoint()) {
+            case STREAM_INFO,
+                    STREAM_SNAPSHOT,
+                    MESSAGE_GET,
+                    CONSUMER_INFO,
+                    CONSUMER_NAMES,
+                    CONSUMER_LIST,
+                    STREAM_STEP_DOWN,
+                    CONSUMER_STEP_DOWN -> "";
+            case STREAM_DELETE, STREAM_PURGE, MESSAGE_DELETE, CONSUMER_DELETE ->
+                "only an operator deletes there, with \"stanchion purge-stream\", \"delete-consumer\" or \"delete-stream\"";
+            case STREAM_RESTORE ->
+                "remove its directory from an account backup; only \"stanchion restore\" restores it, with the whole cluster";
+            case STREAM_CREATE, STREAM_UPDATE ->
+                "only the server configures it, and an operator sets its limits with \"stanchion limit-stream\"";
+            default -> "only the server consumes it; subscribe to the topics instead";
+        };
+        ApiException.refuseIf(!refusal.isEmpty(), JetStreamError.INTERNAL_STREAM, call.stream() + "; " + refusal);
+    }
+
     private static void handle(ApiCall call) throws ApiException {
+        if (InternalStreams.contains(call.stream()) && call.endpoint().refusal() == null) {
+            checkInternalStream(call);
+        }
         ApiException.refuseIf(!isAllowedOnChannel(call), JetStreamError.CHANNEL_NOT_PERMITTED);
         switch (call.endpoint()) {
             case ACCOUNT_INFO -> ClusterApi.accountInfo(call);

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.proto.InternalStreams;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,7 @@ public final class JetStreamAdminClient {
     /** The response is empty if the stream does not take the message. A stream with {@code no_ack} never responds. */
     public CompletableFuture<String> publish(String stream, String subject, ByteString headers, ByteString data) {
         StreamInterests known = streams.get(stream);
-        return known == null
+        return known == null || InternalStreams.contains(stream)
                 ? CompletableFuture.completedFuture("")
                 : send(known.capture(), inbox -> message(subject, inbox, headers, data));
     }

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ public final class JetStreamService implements AutoCloseable {
 
     private @Nullable JetStreamAckHandler acksOf(String stream) {
         StreamInterests known = streams.get(stream);
-        return known == null ? null : known.acks();
+        return known == null || InternalStreams.contains(stream) ? null : known.acks();
     }
 
     private String placementClusterOf(String stream) {

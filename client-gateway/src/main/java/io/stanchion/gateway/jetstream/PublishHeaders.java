@@ -2,6 +2,8 @@ package io.stanchion.gateway.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
@@ -37,6 +39,25 @@ final class PublishHeaders {
                 !conditions.getExpectedSubject().isEmpty() && !conditions.hasExpectedLastSubjectSequence(),
                 JetStreamError.SUBJECT_SEQUENCE_MISSING);
         return isAnySet ? conditions : null;
+    }
+
+    /** For {@code strict_permissions}: two headers delete or reveal messages on other subjects than the published one. */
+    static void authorize(PublishingClient sender, PublishConditions.Builder conditions, StreamConfig stream)
+            throws ApiException {
+        ApiException.refuseIf(
+                conditions.getRollup() == PublishConditions.Rollup.ALL
+                        && !stream.getSubjectsList().stream()
+                                .allMatch(subject -> SubjectAuthorizer.mayPublishToAll(sender, Subject.of(subject))),
+                JetStreamError.HEADER_NOT_PERMITTED,
+                "Nats-Rollup: all; the user needs the permission to publish to all subjects of the stream");
+        if (!conditions.getExpectedSubject().isEmpty()) {
+            Subject expected = Subject.of(conditions.getExpectedSubject());
+            ApiException.refuseIf(
+                    !SubjectAuthorizer.mayPublishToAll(sender, expected)
+                            && !SubjectAuthorizer.mayCapture(sender.permissions(), expected),
+                    JetStreamError.HEADER_NOT_PERMITTED,
+                    "Nats-Expected-Last-Subject-Sequence-Subject; the user needs the permission to publish or to subscribe to that subject");
+        }
     }
 
     /** Returns false if the header is no condition. */

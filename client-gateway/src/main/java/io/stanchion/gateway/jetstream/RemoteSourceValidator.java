@@ -97,14 +97,10 @@ final class RemoteSourceValidator {
         return SubjectAuthorizer.mayConsume(user, api, source.getName())
                 && !isDeniedInDomain(user, api, create)
                 && !isDeniedInDomain(user, api, create + ".>")
-                && (deliver.isEmpty() || mayPublishToAll(user, Subject.of(deliver + ".*.*")));
+                && (deliver.isEmpty() || user.publish().permitsAllOf(Subject.of(deliver + ".*.*")));
     }
 
     private static boolean isDeniedInDomain(Permissions user, String api, String path) {
         return api.startsWith("$JS.") && user.publish().deniesAnyOf(Subject.of(ApiDispatcher.PREFIX + path), null);
-    }
-
-    private static boolean mayPublishToAll(Permissions user, Subject pattern) {
-        return user.publish().permits(pattern) && !user.publish().deniesAnyOf(pattern, null);
     }
 }

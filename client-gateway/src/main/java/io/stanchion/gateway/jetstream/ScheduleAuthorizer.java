@@ -8,14 +8,21 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.TimerHeaders;
+import java.util.function.Predicate;
 
 /**
  * Checks the subjects that a schedule reads and writes, for the user who publishes or restores the schedule. Immutable.
  *
  * @param forChannels apply to exposed channels
- * @param forSubjects apply to all subjects
+ * @param forSources apply to all subjects that are read
+ * @param mayWrite applies to all subjects that are written
  */
-record ScheduleAuthorizer(ChannelAuthorizer channelAccess, Permissions forChannels, Permissions forSubjects) {
+record ScheduleAuthorizer(
+        ChannelAuthorizer channelAccess, Permissions forChannels, Permissions forSources, Predicate<Subject> mayWrite) {
+    ScheduleAuthorizer(ChannelAuthorizer channelAccess, Permissions forChannels, Permissions forSubjects) {
+        this(channelAccess, forChannels, forSubjects, forSubjects.publish()::permits);
+    }
+
     /** Also checks a schedule that is invalid on this node, because the leader may know more time zones. */
     void checkStored(HeaderBlock headers) throws ApiException {
         ByteString target = headers.value(MessageSchedule.TARGET);
@@ -30,15 +37,13 @@ record ScheduleAuthorizer(ChannelAuthorizer channelAccess, Permissions forChanne
 
     void checkWrite(ByteString subject) throws ApiException {
         checkChannel(subject);
-        refuseIf(
-                !forSubjects.publish().permits(Subject.ofBytes(subject.toByteArray())),
-                JetStreamError.SCHEDULE_TARGET_NOT_PERMITTED);
+        refuseIf(!mayWrite.test(Subject.ofBytes(subject.toByteArray())), JetStreamError.SCHEDULE_TARGET_NOT_PERMITTED);
     }
 
     void checkRead(ByteString subject) throws ApiException {
         checkChannel(subject);
         refuseIf(
-                !SubjectAuthorizer.mayCapture(forSubjects, Subject.ofBytes(subject.toByteArray())),
+                !SubjectAuthorizer.mayCapture(forSources, Subject.ofBytes(subject.toByteArray())),
                 JetStreamError.SCHEDULE_SOURCE_NOT_PERMITTED);
     }
 

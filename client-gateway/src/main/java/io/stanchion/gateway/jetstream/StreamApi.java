@@ -78,7 +78,7 @@ final class StreamApi {
     static StreamCommand.Builder withOriginAccess(ApiCall call, StreamConfig config) {
         boolean mayRead = StreamSourceValidator.mayReadOrigins(config, call.permissions());
         // An operator who edits a limit must not authorize the origins that a user has chosen.
-        return !call.isInternal() && !StreamSources.of(config).isEmpty()
+        return !call.isOfOperator() && !StreamSources.of(config).isEmpty()
                 ? StreamCommand.newBuilder().setUnauthorizedOrigins(!mayRead)
                 : StreamCommand.newBuilder();
     }

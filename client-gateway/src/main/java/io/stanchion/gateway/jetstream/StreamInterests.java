@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,14 +30,20 @@ final class StreamInterests {
         this.router = router;
         this.capture = capture;
         this.acks = acks;
-        this.consumers = List.of(
-                router.subscribe(
-                        Subject.of(JetStreamAckHandler.ACKS + name + ".>"), null, SubscriptionScope.NODE, acks::onAck),
-                router.subscribe(
-                        Subject.of(JetStreamAckHandler.FLOW_CONTROL + name + ".*.*"),
-                        null,
-                        SubscriptionScope.NODE,
-                        acks::onFlowControl));
+        // MQTT sessions acknowledge through StreamAccess. The ack of a client could delete a session or its messages.
+        this.consumers = InternalStreams.contains(name)
+                ? List.of()
+                : List.of(
+                        router.subscribe(
+                                Subject.of(JetStreamAckHandler.ACKS + name + ".>"),
+                                null,
+                                SubscriptionScope.NODE,
+                                acks::onAck),
+                        router.subscribe(
+                                Subject.of(JetStreamAckHandler.FLOW_CONTROL + name + ".*.*"),
+                                null,
+                                SubscriptionScope.NODE,
+                                acks::onFlowControl));
     }
 
     StreamPublishHandler capture() {

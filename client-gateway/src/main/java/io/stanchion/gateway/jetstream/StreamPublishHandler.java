@@ -213,6 +213,11 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
     /** Checks what needs no state. Returns what the headers ask of the stream; null if nothing. */
     PublishConditions.@Nullable Builder check(Message message) throws ApiException {
         PublishConditions.Builder conditions = message.headerBytes() == 0 ? null : PublishHeaders.read(message, config);
+        if (conditions != null
+                && context.hasStrictPermissions().getAsBoolean()
+                && !RepublishSender.isSenderOf(message)) {
+            PublishHeaders.authorize(Objects.requireNonNull(message.sender()), conditions, config);
+        }
         if (conditions != null && conditions.hasTimers()) {
             timers.check(message, transform(message.subject()), conditions);
         }

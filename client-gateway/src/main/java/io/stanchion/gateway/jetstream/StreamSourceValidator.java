@@ -5,6 +5,7 @@ import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.GoQuote;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.Wildcards;
@@ -84,6 +85,10 @@ final class StreamSourceValidator {
                 !JetStreamFieldRules.isName(source.getName())
                         || JetStreamFieldRules.bytes(source.getName()) > JetStreamFieldRules.NAME_BYTES_MAX,
                 errors.name);
+        refuseIf(
+                InternalStreams.contains(source.getName()),
+                JetStreamError.INTERNAL_STREAM,
+                source.getName() + "; it cannot be an origin, so give your stream the subjects of the topics instead");
         refuseIf(!source.getFilterSubject().isEmpty() && source.getSubjectTransformsCount() > 0, errors.bothFilters);
         for (SubjectTransform transform : StreamSources.transformsOf(source)) {
             checkTransform(transform.getSrc(), transform.getDest(), errors.filter, errors.transform);
@@ -169,7 +174,7 @@ final class StreamSourceValidator {
                 "republish destination " + GoQuote.quote(text)
                         + " is reserved for requests, NATS Streaming or other servers; choose another subject");
         refuseIf(
-                !user.publish().permits(target) || user.publish().deniesAnyOf(target, null),
+                !user.publish().permitsAllOf(target),
                 JetStreamError.INVALID_CONFIG,
                 "permissions violation for republish destination " + GoQuote.quote(text)
                         + "; the user needs the permission to publish to it");

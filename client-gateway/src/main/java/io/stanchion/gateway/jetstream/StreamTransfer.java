@@ -12,15 +12,12 @@ import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A backup or a restore that has outlived its API request. It is charged to its user, and ends when its client is silent. All methods run on the
  * threads {@code jetstream-api}, one after the other, and none waits.
  */
 abstract sealed class StreamTransfer permits StreamBackup, StreamRestore {
-    private static final Logger log = LoggerFactory.getLogger(StreamTransfer.class);
 
     /** The buffers of fixed size, and a page or a command of usual size. Also limits the number of transfers. */
     private static final int OVERHEAD_BYTES = 768 << 10;
@@ -65,8 +62,7 @@ abstract sealed class StreamTransfer permits StreamBackup, StreamRestore {
             } catch (IOException e) {
                 fail(errorOf(String.valueOf(e.getMessage())));
             } catch (RuntimeException e) {
-                log.error(
-                        "a JetStream request has failed endpoint={} account={}", call.endpoint(), service.account(), e);
+                call.recordFault(e);
                 fail(JetStreamError.UNAVAILABLE.toProto());
             }
         });

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -50,6 +51,13 @@ final class SubjectAuthorizer {
     /** A client of another account may do whatever the exported API allows. */
     static Permissions permissionsOf(PublishingClient sender) {
         return sender.login().equals(Login.FOREIGN) ? Permissions.ALL : sender.permissions();
+    }
+
+    /** For the subjects that the headers of a message name. A client of another account is held to its import. */
+    static boolean mayPublishToAll(PublishingClient sender, Subject pattern) {
+        return sender instanceof CrossAccountSender importer
+                ? importer.mayPublishToAll(pattern)
+                : sender.permissions().publish().permitsAllOf(pattern);
     }
 
     /** Whether a user may make a stream store the messages that match this pattern. */

@@ -129,10 +129,11 @@ final class TimerHeaderValidator {
     private ScheduleAuthorizer authorizerOf(Message message) {
         PublishingClient sender = Objects.requireNonNull(message.sender());
         boolean isStrict = Caller.linkOf(message) != null || hasStrictPermissions.getAsBoolean();
-        return new ScheduleAuthorizer(
-                channelAccess,
-                sender.permissions(),
-                isStrict ? SubjectAuthorizer.permissionsOf(sender) : Permissions.ALL);
+        Permissions user = sender.permissions();
+        return isStrict
+                ? new ScheduleAuthorizer(
+                        channelAccess, user, user, subject -> SubjectAuthorizer.mayPublishToAll(sender, subject))
+                : new ScheduleAuthorizer(channelAccess, user, Permissions.ALL);
     }
 
     private void requireTtl(PublishConditions.Builder conditions) throws ApiException {

@@ -23,6 +23,7 @@ import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.Login;
 import java.net.InetSocketAddress;
@@ -176,7 +177,7 @@ public final class Link {
                 task.run();
             }
         } catch (RuntimeException e) {
-            log.error("closing a link after an internal error", e);
+            limitCounters().faults().record(Unit.CONNECTION, "closing the link " + this, e);
             close(CloseReason.READ_ERROR);
         }
     }
@@ -336,7 +337,7 @@ public final class Link {
     }
 
     public void sendError(String text) {
-        output.send(NatsLineEncoder.error(text.replace('\r', ' ').replace('\n', ' ')));
+        output.send(NatsLineEncoder.error(text));
     }
 
     public void sendInterest(InterestLine line) {

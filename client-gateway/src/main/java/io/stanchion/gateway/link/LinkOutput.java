@@ -234,7 +234,7 @@ final class LinkOutput {
         writer.encode(spokeCluster, account, message, queues, headers);
         if (checkLine("a message")) {
             append(message.content(), contentBytes);
-        } else {
+        } else if (writer.isWellFormed()) {
             oversized.incrementAndGet();
         }
         writer.shrink();
@@ -255,6 +255,15 @@ final class LinkOutput {
      * gets longer on a route, and so does a line with the queue groups of many clients.
      */
     private boolean checkLine(String what) {
+        if (!writer.isWellFormed()) {
+            link.limitCounters()
+                    .record(
+                            Limit.MALFORMED_SUBJECT,
+                            "{} - skipped {} with a subject or name that is empty or has white space",
+                            link,
+                            what);
+            return false;
+        }
         boolean fits = writer.length() <= lineMaxBytes;
         if (!fits) {
             link.limitCounters()

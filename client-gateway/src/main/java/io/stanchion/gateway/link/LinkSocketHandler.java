@@ -10,6 +10,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.websocket.FrameViolation;
 import io.stanchion.gateway.websocket.InflationBurstEvent;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import java.io.IOException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -77,7 +78,11 @@ final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         SSLException ofTls = cause instanceof DecoderException && cause.getCause() instanceof SSLException e ? e : null;
         if (ofTls == null && !(cause instanceof IOException)) {
-            log.error("closing a link after an internal error", cause);
+            if (link == null) {
+                log.error("a link could not be opened", cause);
+            } else {
+                link.limitCounters().faults().record(Unit.CONNECTION, "closing the link " + link, cause);
+            }
         }
         if (link != null && ofTls != null) {
             link.tls().onError(ofTls);

@@ -11,6 +11,7 @@ public record ApplicationMessage(Subject subject, ByteString payload, int qos, b
     static final String HEADER_START = "NATS/1.0\r\nNmqtt-Pub:";
 
     private static final String PREFIX = "$MQTT.msgs.";
+    private static final Subject PREFIX_BYTES = Subject.of(PREFIX);
 
     /** With one more token, the single pattern {@code a.>} selects the topics of {@code a/#}, which include {@code a}. */
     private static final String SUFFIX = ".$";
@@ -22,11 +23,25 @@ public record ApplicationMessage(Subject subject, ByteString payload, int qos, b
         return PREFIX + pattern + (Topics.endsWithRest(pattern) ? "" : SUFFIX);
     }
 
-    /** The inverse of {@link #toRecord}. */
+    /**
+     * The inverse of {@link #toRecord}.
+     *
+     * @throws IllegalArgumentException if that method cannot have written the message
+     */
     static ApplicationMessage ofStored(byte[] subject, ByteString headers, ByteString payload) {
-        int length = Math.max(1, subject.length - PREFIX.length() - SUFFIX.length());
-        int qos = headers.size() > HEADER_START.length() ? headers.byteAt(HEADER_START.length()) & 3 : 0;
-        return new ApplicationMessage(Subject.copyOf(subject, PREFIX.length(), length), payload, qos, false);
+        int length = subject.length - PREFIX.length() - SUFFIX.length();
+        int qos = headers.size() > HEADER_START.length() ? headers.byteAt(HEADER_START.length()) - '0' : -1;
+        if (length > 0 && PREFIX_BYTES.isAt(subject, 0, PREFIX.length()) && isQos(qos)) {
+            Subject published = Subject.copyOf(subject, PREFIX.length(), length);
+            if (Topics.isPublishable(published)) {
+                return new ApplicationMessage(published, payload, qos, false);
+            }
+        }
+        throw new IllegalArgumentException("a stored MQTT message has an invalid subject or QoS");
+    }
+
+    static boolean isQos(int number) {
+        return number >= 0 && number <= 2;
     }
 
     static ApplicationMessage ofRetained(StoredMessage stored) {

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 /** The state of a session while a connection holds it. Owned by the connection's event loop. */
 public final class MqttSession {
     private final SessionContext context;
-    private final String clientId;
+    private final String key;
     private final SessionWriter writer;
     private final InboundMessages inbound;
     private final OutboundMessages outbound;
@@ -15,7 +15,7 @@ public final class MqttSession {
 
     MqttSession(SessionContext context, StoredSession stored) {
         this.context = context;
-        this.clientId = stored.clientId();
+        this.key = stored.key();
         this.identity = identityOf(stored.record());
         this.writer = new SessionWriter(context, stored, this::toRecord);
         this.inbound = new InboundMessages(context, writer, stored.record());
@@ -80,7 +80,7 @@ public final class MqttSession {
 
     private CompletableFuture<Void> cleanUpAfter(Throwable failure) {
         return context.store
-                .cleanUp(clientId, toRecord())
+                .cleanUp(key, toRecord())
                 .thenCompose(done -> CompletableFuture.<Void>failedFuture(failure));
     }
 }

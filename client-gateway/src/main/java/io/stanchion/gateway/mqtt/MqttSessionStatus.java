@@ -29,7 +29,7 @@ public record MqttSessionStatus(
         StoredSession session;
         try {
             session = StoredSession.of(message);
-        } catch (SessionException e) {
+        } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
         SessionRecord record = session.record();

@@ -10,8 +10,10 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
@@ -30,6 +32,7 @@ import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.ResetConsumerProto;
+import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.proto.mqtt.WillRecord;
@@ -40,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +57,9 @@ final class MqttStore {
     private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
 
     /** Session records and QoS 1 and 2 messages. They share a stream, so that one atomic batch can store both. */
-    static final String SESSIONS = "$MQTT_sessions";
+    static final String SESSIONS = InternalStreams.MQTT_SESSIONS;
 
-    static final String RETAINED = "$MQTT_retained";
+    static final String RETAINED = InternalStreams.MQTT_RETAINED;
 
     /** Never read. Its interest keeps the session records in the stream. */
     private static final String KEEPER = "keep_sessions";
@@ -190,13 +194,34 @@ final class MqttStore {
                         : reply.getBatch());
     }
 
+    /** Returns null, and raises the alarm, if the message is invalid. */
+    <T> @Nullable T tryDecode(String stream, StoredMessage message, Function<StoredMessage, T> decoder) {
+        try {
+            return decoder.apply(message);
+        } catch (IllegalArgumentException e) {
+            String outcome = "message " + message.getSequence() + " of stream " + account() + "/" + stream
+                    + " is invalid and is not used; remove it with \"stanchion purge-stream --subject\" subject="
+                    + message.getSubject().toStringUtf8();
+            router().limitCounters().faults().record(Unit.RECORD, outcome, e);
+            return null;
+        }
+    }
+
     // Sessions
 
-    CompletableFuture<StoredSession> readSession(String clientId) {
-        return read(SESSIONS, MessageQuery.newBuilder().setLastBySubject(StoredSession.PREFIX + clientId))
+    CompletableFuture<StoredSession> readSession(String key) {
+        return read(SESSIONS, MessageQuery.newBuilder().setLastBySubject(StoredSession.PREFIX + key))
                 .thenApply(found -> found.getMessagesCount() == 0
-                        ? new StoredSession(clientId, 0, SessionRecord.getDefaultInstance())
-                        : StoredSession.of(found.getMessages(0)));
+                        ? new StoredSession(key, 0, SessionRecord.getDefaultInstance())
+                        : requireSession(found.getMessages(0)));
+    }
+
+    private StoredSession requireSession(StoredMessage message) {
+        StoredSession session = tryDecode(SESSIONS, message, StoredSession::of);
+        if (session == null) {
+            throw new SessionException(SessionException.Kind.UNAVAILABLE, "its stored session is invalid");
+        }
+        return session;
     }
 
     /**
@@ -208,9 +233,8 @@ final class MqttStore {
 
     /** Replaces the record and stores the messages, or does neither. The result is the sequence of the new record. */
     CompletableFuture<Long> writeSession(
-            String clientId, Replaced former, SessionRecord record, List<ApplicationMessage> messages) {
-        StorageReserve.Write write =
-                mayUseReserve -> submit(clientId, former.sequence, record, messages, mayUseReserve);
+            String key, Replaced former, SessionRecord record, List<ApplicationMessage> messages) {
+        StorageReserve.Write write = mayUseReserve -> submit(key, former.sequence, record, messages, mayUseReserve);
         if (!former.mayUseReserve || !messages.isEmpty()) {
             return write.submit(false);
         }
@@ -221,14 +245,10 @@ final class MqttStore {
     }
 
     private CompletableFuture<Long> submit(
-            String clientId,
-            long expected,
-            SessionRecord record,
-            List<ApplicationMessage> messages,
-            boolean mayUseReserve) {
+            String key, long expected, SessionRecord record, List<ApplicationMessage> messages, boolean mayUseReserve) {
         List<ByteString> records = new ArrayList<>();
         records.add(RunRecordCursor.of(StreamRecordCursor.of(
-                ByteString.copyFromUtf8(StoredSession.PREFIX + clientId), ByteString.EMPTY, record.toByteString())));
+                ByteString.copyFromUtf8(StoredSession.PREFIX + key), ByteString.EMPTY, record.toByteString())));
         messages.forEach(message -> records.add(RunRecordCursor.of(message.toRecord())));
         PublishProto batch = PublishProto.newBuilder()
                 .setAtomic(true)
@@ -242,20 +262,20 @@ final class MqttStore {
     }
 
     /** Marks a session as offline, or deletes a clean one. Only one caller can succeed, and that one publishes the will. */
-    CompletableFuture<Void> release(String clientId, Replaced former, SessionRecord record) {
+    CompletableFuture<Void> release(String key, Replaced former, SessionRecord record) {
         CompletableFuture<Boolean> released = record.getClean()
                 ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, former.sequence))
                 : writeSession(
-                                clientId,
+                                key,
                                 former,
                                 record.toBuilder().clearConnection().clearWill().build(),
                                 List.of())
                         .thenApply(sequence -> true);
-        return released.thenCompose(isFirst -> isFirst ? publishWill(clientId, record) : completedFuture(null));
+        return released.thenCompose(isFirst -> isFirst ? publishWill(key, record) : completedFuture(null));
     }
 
     /** Only logs a failure. The will is no longer in the stored record, so refusing a client would not save it. */
-    CompletableFuture<Void> publishWill(String clientId, SessionRecord record) {
+    CompletableFuture<Void> publishWill(String key, SessionRecord record) {
         if (!record.hasWill()) {
             return completedFuture(null);
         }
@@ -272,7 +292,7 @@ final class MqttStore {
                             "the will of an MQTT client was not stored, so QoS 1 and 2 subscribers or later ones miss it; check the storage limits: {} account={} client={}",
                             String.valueOf(SessionException.of(failure).getMessage()),
                             account(),
-                            clientId);
+                            key);
                     return null;
                 });
     }
@@ -357,8 +377,8 @@ final class MqttStore {
      * Follows a release that has failed. A successor that has ended the session has deleted its consumers, but a slow command may have created one
      * afterwards. Without a successor, the stored record may still have a discarded will. Removing only that will needs no room in a full store.
      */
-    CompletableFuture<Void> cleanUp(String clientId, SessionRecord last) {
-        return readSession(clientId).thenCompose(found -> {
+    CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
+        return readSession(key).thenCompose(found -> {
             SessionRecord stored = found.record();
             if (!stored.getId().equals(last.getId())) {
                 return deleteConsumers(last);
@@ -369,7 +389,7 @@ final class MqttStore {
             }
             // The record stays held, which tells a successor that it lacks the latest packet IDs.
             Replaced former = new Replaced(found.sequence(), stored.getSerializedSize(), true);
-            return writeSession(clientId, former, stored.toBuilder().clearWill().build(), List.of())
+            return writeSession(key, former, stored.toBuilder().clearWill().build(), List.of())
                     .thenAccept(sequence -> {});
         });
     }

@@ -26,6 +26,11 @@ record PrivateSubscriber(AuthorizedRecipient recipient, MqttTransport client, Co
     }
 
     @Override
+    public void onFault() {
+        client.execute(() -> client.close(SessionException.internalError()));
+    }
+
+    @Override
     public Login login() {
         return recipient.login();
     }

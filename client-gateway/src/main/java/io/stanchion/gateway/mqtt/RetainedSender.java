@@ -43,8 +43,7 @@ final class RetainedSender {
                 () -> context.store.read(
                         MqttStore.RETAINED, MessageQuery.newBuilder().setSeq(sequence)),
                 page -> {
-                    receiver.accept(
-                            page.getMessagesCount() == 0 ? null : ApplicationMessage.ofRetained(page.getMessages(0)));
+                    receiver.accept(page.getMessagesCount() == 0 ? null : tryDecode(page.getMessages(0)));
                     afterPage(page, this::next);
                 }));
         wake();
@@ -91,6 +90,10 @@ final class RetainedSender {
         }
     }
 
+    private @Nullable ApplicationMessage tryDecode(StoredMessage stored) {
+        return context.store.tryDecode(MqttStore.RETAINED, stored, ApplicationMessage::ofRetained);
+    }
+
     private static long bytesOf(MessageBatch page) {
         return page.getSerializedSize() + (long) DECODED_BYTES * page.getMessagesCount();
     }
@@ -98,12 +101,9 @@ final class RetainedSender {
     private void send(MqttSubscription subscription, MessageBatch page, int from) {
         for (int i = from; i < page.getMessagesCount() && !subscription.isRemoved; i++) {
             StoredMessage stored = page.getMessages(i);
-            if (!stored.getData().isEmpty()
-                    && !outbound.trySend(
-                            ApplicationMessage.ofRetained(stored),
-                            subscription,
-                            OutboundMessages.RETAINED,
-                            stored.getSequence())) {
+            ApplicationMessage message = stored.getData().isEmpty() ? null : tryDecode(stored);
+            if (message != null
+                    && !outbound.trySend(message, subscription, OutboundMessages.RETAINED, stored.getSequence())) {
                 int unsent = i;
                 context.schedule(SessionContext.RETRY_MILLIS, () -> send(subscription, page, unsent));
                 return;

@@ -1,16 +1,20 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.proto.mqtt.WillRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,20 +90,51 @@ public final class SessionClaim {
     }
 
     private void read() {
-        CompletableFuture<StoredSession> found = context.store.readSession(request.clientId);
+        read(request.clientId, shared -> {
+            Login login = context.client.publisher().login();
+            boolean isOwn = shared.exists() && shared.record().getUser().equals(login.user());
+            if (isOwn || login.equals(Login.ANONYMOUS)) {
+                onFound(shared);
+            } else {
+                read(
+                        StoredSession.keyOf(request.clientId, login.user()),
+                        separate -> onFound(choose(shared, separate)));
+            }
+        });
+    }
+
+    private void read(String key, Consumer<StoredSession> next) {
+        CompletableFuture<StoredSession> found = context.store.readSession(key);
         opening = found;
-        context.after(found, this::onFound);
+        context.after(found, next);
+    }
+
+    /**
+     * Knowing a client ID gives no right to the session of another user. But a refusal would let the first user of an ID lock all others out. So
+     * a user without that right gets a separate session.
+     */
+    private StoredSession choose(StoredSession shared, StoredSession separate) {
+        if (separate.exists()) {
+            return separate;
+        } else if (!shared.exists() || mayTakeOver()) {
+            return shared;
+        }
+        context.client.warn("another user has a session with the client ID " + GoQuote.quote(request.clientId)
+                + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids");
+        return separate;
+    }
+
+    /** The same rule as for the durables of NATS Streaming. */
+    private boolean mayTakeOver() {
+        PublishingClient client = context.client.publisher();
+        ChannelPermissions assigned = client.permissions().channels();
+        return !client.login().isRestricted()
+                || (assigned != null
+                        && assigned.assignClientId(request.clientId)
+                        && assigned.allowsClientId(request.clientId));
     }
 
     private void onFound(StoredSession found) {
-        String owner = found.record().getUser();
-        if (!owner.isEmpty() && !context.client.publisher().login().mayActFor(Login.ofRestrictedUser(owner))) {
-            context.client.close(
-                    new SessionException(
-                            SessionException.Kind.OF_ANOTHER_USER,
-                            "the session belongs to another user; use another client ID, or end it with a clean session of that user or of one without permissions"));
-            return;
-        }
         if (found.isHeld()) {
             context.store.askToRelease(found);
             if (waitMillis <= WAIT_MILLIS_MAX && context.store.isHolderReachable(found)) {
@@ -112,7 +147,7 @@ public final class SessionClaim {
     }
 
     private void take(StoredSession found) {
-        boolean isResumed = found.sequence() != 0 && !found.record().getClean() && !request.isClean;
+        boolean isResumed = found.exists() && !found.record().getClean() && !request.isClean;
         int lastPacketId = OutboundMessages.lastPacketIdAfter(found);
         SessionRecord record =
                 claimed(isResumed ? found.record().toBuilder().setLastPacketId(lastPacketId) : newRecord());
@@ -121,19 +156,19 @@ public final class SessionClaim {
             context.client.close(SessionException.outOfMemory());
             return;
         }
-        boolean mayUseReserve = found.sequence() != 0 && record.getWill().getSerializedSize() <= RESERVE_WILL_BYTES_MAX;
+        boolean mayUseReserve = found.exists() && record.getWill().getSerializedSize() <= RESERVE_WILL_BYTES_MAX;
         var former = new MqttStore.Replaced(found.sequence(), found.record().getSerializedSize(), mayUseReserve);
         opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
-                .thenCompose(done -> context.store.writeSession(request.clientId, former, record, List.of()))
+                .thenCompose(done -> context.store.writeSession(found.key(), former, record, List.of()))
                 .whenCompleteAsync(
                         (sequence, failure) -> {
                             if (failure == null) {
                                 MqttSession taken =
-                                        new MqttSession(context, new StoredSession(request.clientId, sequence, record));
+                                        new MqttSession(context, new StoredSession(found.key(), sequence, record));
                                 session = taken;
                                 context.after(
-                                        context.store.publishWill(request.clientId, found.record()),
-                                        done -> resume(taken, Packets.accepted(isResumed)));
+                                        context.store.publishWill(found.key(), found.record()),
+                                        done -> resume(taken, found.key(), Packets.accepted(isResumed)));
                             } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
                                 context.shrink(bytes);
                                 context.execute(this::read);
@@ -153,9 +188,7 @@ public final class SessionClaim {
 
     private SessionRecord claimed(SessionRecord.Builder record) {
         Login login = context.client.publisher().login();
-        record.setConnection(connection)
-                .setUser(record.getUser().isEmpty() ? login.user() : record.getUser())
-                .clearWill();
+        record.setConnection(connection).setUser(login.user()).clearWill();
         ApplicationMessage will = request.will;
         if (will != null) {
             record.setWill(WillRecord.newBuilder()
@@ -169,18 +202,18 @@ public final class SessionClaim {
         return record.build();
     }
 
-    private void resume(MqttSession taken, byte[] connAck) {
+    private void resume(MqttSession taken, String key, byte[] connAck) {
         taken.subscriptions().resume(() -> {
-            verifyLater();
+            verifyLater(key);
             context.client.accept(taken, connAck);
         });
     }
 
-    private void verifyLater() {
+    private void verifyLater(String key) {
         verification =
                 context.schedule(VERIFY_MILLIS + ThreadLocalRandom.current().nextLong(VERIFY_MILLIS), () -> {
-                    verifyLater();
-                    var unused = context.store.readSession(request.clientId).thenAccept(found -> {
+                    verifyLater(key);
+                    var unused = context.store.readSession(key).thenAccept(found -> {
                         if (!found.record().getConnection().equals(connection)) {
                             context.execute(this::onReplaced);
                         }

@@ -16,8 +16,7 @@ public final class SessionException extends RuntimeException {
         /** The storage limit of the account or of the cluster is reached. */
         STORAGE_FULL,
         /** Another connection has changed the session, or asks for it. */
-        REPLACED,
-        OF_ANOTHER_USER
+        REPLACED
     }
 
     public SessionException(Kind kind, String message) {
@@ -28,6 +27,10 @@ public final class SessionException extends RuntimeException {
     static SessionException replaced() {
         return new SessionException(
                 Kind.REPLACED, "another connection has the same client ID; give each client its own");
+    }
+
+    public static SessionException internalError() {
+        return new SessionException(Kind.UNAVAILABLE, "an internal error has ended the connection");
     }
 
     static SessionException outOfMemory() {

@@ -3,6 +3,7 @@ package io.stanchion.gateway.mqtt;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.proto.jetstream.StoredMessage;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,6 @@ final class SessionReaper {
                             }
                             MqttStore.PageCursor next = MqttStore.PageCursor.after(page);
                             return CompletableFuture.allOf(page.getMessagesList().stream()
-                                            .map(StoredSession::of)
                                             .map(this::check)
                                             .toArray(CompletableFuture<?>[]::new))
                                     .handle((done, failure) -> next) // a release fails if the client has come back
@@ -64,12 +64,13 @@ final class SessionReaper {
                         paced);
     }
 
-    private CompletableFuture<?> check(StoredSession session) {
-        if (session.isHeld() && !store.isHolderReachable(session)) {
+    private CompletableFuture<?> check(StoredMessage message) {
+        StoredSession session = store.tryDecode(MqttStore.SESSIONS, message, StoredSession::of);
+        if (session != null && session.isHeld() && !store.isHolderReachable(session)) {
             if (suspects.contains(session.sequence())) {
                 var former = new MqttStore.Replaced(
                         session.sequence(), session.record().getSerializedSize(), true);
-                return store.release(session.clientId(), former, session.record());
+                return store.release(session.key(), former, session.record());
             } else if (nextSuspects.size() < SUSPECTS_MAX) {
                 nextSuspects.add(session.sequence());
             }

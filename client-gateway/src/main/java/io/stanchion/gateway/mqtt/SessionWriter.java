@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 final class SessionWriter {
     private final SessionContext context;
-    private final String clientId;
+    private final String key;
     private final boolean isClean;
     private final Supplier<SessionRecord> snapshot;
     private List<ApplicationMessage> messages = new ArrayList<>();
@@ -31,7 +31,7 @@ final class SessionWriter {
 
     SessionWriter(SessionContext context, StoredSession opened, Supplier<SessionRecord> snapshot) {
         this.context = context;
-        this.clientId = opened.clientId();
+        this.key = opened.key();
         this.isClean = opened.record().getClean();
         this.snapshot = snapshot;
         this.recordBytes = opened.record().getSerializedSize();
@@ -67,7 +67,7 @@ final class SessionWriter {
         messages = new ArrayList<>();
         isCollecting = false;
         SessionRecord record = snapshot.get();
-        return context.store.writeSession(clientId, advanceTo(record, expected), record, batch);
+        return context.store.writeSession(key, advanceTo(record, expected), record, batch);
     }
 
     /** Writes the last version. */
@@ -75,7 +75,7 @@ final class SessionWriter {
         return latest.thenComposeAsync(
                 expected -> {
                     SessionRecord record = snapshot.get();
-                    return context.store.release(clientId, advanceTo(record, expected), record);
+                    return context.store.release(key, advanceTo(record, expected), record);
                 },
                 context.client::execute);
     }

@@ -34,6 +34,11 @@ public final class Topics {
         return text.indexOf('+') >= 0 || text.indexOf('#') >= 0;
     }
 
+    /** Whether a message or a will may have this subject, after mappings. */
+    public static boolean isPublishable(Subject subject) {
+        return subject.isOneArgument() && !isInternal(subject);
+    }
+
     public static boolean isInternal(Subject subject) {
         return subject.startsWith(INTERNAL_PREFIX);
     }

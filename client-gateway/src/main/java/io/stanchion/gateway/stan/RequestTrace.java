@@ -46,6 +46,11 @@ final class RequestTrace implements Subscriber {
 
     /** Requests are traced one by one. */
     @Override
+    public void onFault() {
+        served.onFault();
+    }
+
+    @Override
     public boolean takesPlainPages() {
         return false;
     }

@@ -24,7 +24,7 @@ public final class NatsLineEncoder {
 
     /** The single quotes belong to the protocol: some clients look for them. */
     public static byte[] error(String text) {
-        return ("-ERR '" + text + "'\r\n").getBytes(StandardCharsets.UTF_8);
+        return ("-ERR '" + text.replace('\r', ' ').replace('\n', ' ') + "'\r\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Quotes a subject for an error text as Go's {@code %q} does. Clients extract the subject from the text again. */

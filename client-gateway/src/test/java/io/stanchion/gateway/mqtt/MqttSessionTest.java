@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.CommandProto;
@@ -227,5 +228,32 @@ class MqttSessionTest {
         if (writes > 0) {
             assertThat(mqtt.commit()).isEqualTo(held.toBuilder().clearWill().build());
         }
+    }
+
+    @Test
+    void shouldRefuseAStoredSessionWhoseWillHasALineEndInItsSubject() {
+        List<Subject> routed = new ArrayList<>();
+        mqtt.router.subscribe(
+                Subject.of("a.>"), null, SubscriptionScope.CLUSTER, message -> routed.add(message.subject()));
+        mqtt.stored = mqtt.stored.toBuilder()
+                .setWill(WillRecord.newBuilder().setSubject(ByteString.copyFromUtf8("a.b 0\r\n\r\nRMSG OTHER c")))
+                .build();
+
+        mqtt.open(PERSISTENT);
+
+        assertThat(mqtt.closedAs).isEqualTo(SessionException.Kind.UNAVAILABLE);
+        assertThat(routed).isEmpty();
+        assertThat(mqtt.router.limitCounters().faults().count(Unit.RECORD)).isOne();
+    }
+
+    @Test
+    void shouldEndTheConnectionAndAcknowledgeNothingWhenAStoredMessageIsInvalid() {
+        receiveMessage10();
+
+        mqtt.deliver(2, 11, 3);
+
+        assertThat(mqtt.closedAs).isEqualTo(SessionException.Kind.UNAVAILABLE);
+        assertThat(mqtt.acknowledged).isEmpty();
+        assertThat(mqtt.router.limitCounters().faults().count(Unit.SUBSCRIBER)).isOne();
     }
 }

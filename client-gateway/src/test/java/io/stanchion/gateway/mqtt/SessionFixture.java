@@ -67,13 +67,18 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     /** Stores the record of this connection, and returns it. */
     SessionRecord claim(SessionClaim.Request request) {
+        open(request);
+        return commit();
+    }
+
+    /** Runs until the connection writes its record, or ends. */
+    void open(SessionClaim.Request request) {
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         claim = new MqttService(this, this::schedule).newClaim("A", this, MqttOptions.DEFAULTS, request);
         claim.open();
-        while (log.streamPublications.isEmpty()) {
+        while (log.streamPublications.isEmpty() && closedAs == null) {
             apply(0);
         }
-        return commit();
     }
 
     /** Answers the next command. */

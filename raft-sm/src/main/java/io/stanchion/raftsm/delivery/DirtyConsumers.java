@@ -26,6 +26,7 @@ public final class DirtyConsumers {
     private static final int TURN_BYTES = REPORT_BYTES_MAX / 8;
 
     private final long term;
+    private final ConsumerIsolation isolation;
 
     /** The accounts with unreported changes, in the order of their turns. */
     private final Map<String, Unreported> unreported = new LinkedHashMap<>();
@@ -51,7 +52,8 @@ public final class DirtyConsumers {
         }
     }
 
-    DirtyConsumers(long term) {
+    DirtyConsumers(long term, ConsumerIsolation isolation) {
+        this.isolation = isolation;
         this.term = term;
     }
 
@@ -140,18 +142,24 @@ public final class DirtyConsumers {
         int bytes = 0;
         for (Iterator<Dispatcher> all = consumers.since.keySet().iterator(); all.hasNext() && bytes < TURN_BYTES; ) {
             Dispatcher consumer = all.next();
-            ConsumerProgress progress = consumer.report();
-            bytes += progress.getSerializedSize();
-            report.addConsumers(progress);
+            int index = report.getConsumersCount();
+            if (isolation.run(consumer.id(), () -> report.addConsumers(progressOf(consumer)))) {
+                bytes += report.getConsumers(index).getSerializedSize();
+            }
             all.remove();
-            if (consumer.isOverReserved()) {
-                overReserved.add(consumer);
-            }
-            if (consumer.deadLetters.hasAny()) {
-                withExhausted.add(consumer);
-            }
         }
         return bytes;
+    }
+
+    private ConsumerProgress progressOf(Dispatcher consumer) {
+        ConsumerProgress progress = consumer.report();
+        if (consumer.isOverReserved()) {
+            overReserved.add(consumer);
+        }
+        if (consumer.deadLetters.hasAny()) {
+            withExhausted.add(consumer);
+        }
+        return progress;
     }
 
     /** Whether {@link #shrinkReservations} has something to do. */
@@ -181,10 +189,12 @@ public final class DirtyConsumers {
         for (Iterator<Dispatcher> all = withExhausted.iterator(); all.hasNext() && listed.size() < max; ) {
             Dispatcher consumer = all.next();
             consumer.justResent = List.of();
-            if (!areDeadLettersPaused(consumer.id()) && consumer.deadLetters.list(listed, max)) {
-                add(consumer);
-            }
-            if (!consumer.deadLetters.hasAny()) {
+            boolean isServed = isolation.run(consumer.id(), () -> {
+                if (!areDeadLettersPaused(consumer.id()) && consumer.deadLetters.list(listed, max)) {
+                    add(consumer);
+                }
+            });
+            if (!isServed || !consumer.deadLetters.hasAny()) {
                 all.remove();
             }
         }

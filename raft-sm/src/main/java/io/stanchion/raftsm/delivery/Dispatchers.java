@@ -50,6 +50,10 @@ public final class Dispatchers {
     private final NavigableMap<Long, Dispatcher> consumers = new TreeMap<>();
 
     private final Map<Long, PushMember> members = new HashMap<>();
+    /** The JetStream members of durables. Any other JetStream member has the ID of its consumer. */
+    private final Map<Long, PullMember> sharedMembers = new HashMap<>();
+
+    private final ConsumerIsolation isolation = new ConsumerIsolation(this);
     private final AckInboxes ackInboxes = new AckInboxes();
 
     /** Only pending messages are charged here. The log decides about everything else. */
@@ -80,9 +84,13 @@ public final class Dispatchers {
         this.logNanos = logNanos;
         this.sink = sink;
         this.limit = limit;
-        this.dirtyConsumers = new DirtyConsumers(term);
+        this.dirtyConsumers = new DirtyConsumers(term, isolation);
         this.prefetchReports = new PrefetchProgressHandler(members, consumers, dirtyConsumers, this::deliverNew);
         this.turns = new FairDispatchQueue(this, sink, members, ackInboxes);
+    }
+
+    public ConsumerIsolation isolation() {
+        return isolation;
     }
 
     public FairDispatchQueue turns() {
@@ -109,7 +117,7 @@ public final class Dispatchers {
      */
     public void begin(long deliveredUntilNanos, List<ConsumerSnapshot> all) {
         all.forEach(this::restore);
-        earlyAcks.forEach(ack -> settle(ack.ackInbox, ack.done));
+        earlyAcks.forEach(ack -> isolation.run(consumerOfAckInbox(ack.ackInbox), () -> settle(ack.ackInbox, ack.done)));
         earlyAcks.clear();
         isActive = true;
         this.deliveredUntilNanos = deliveredUntilNanos;
@@ -121,6 +129,12 @@ public final class Dispatchers {
 
     /** Adds a consumer from the replicated state: each consumer when a term begins, and imported consumers later. */
     public void restore(ConsumerSnapshot snapshot) {
+        List<Long> ids =
+                snapshot.members().stream().map(each -> each.member().id()).toList();
+        isolation.join(snapshot.consumer(), ids, () -> addRestored(snapshot));
+    }
+
+    private void addRestored(ConsumerSnapshot snapshot) {
         Dispatcher consumer = consumer(snapshot.consumer());
         consumer.markMaybeDeliveredUntil(snapshot.maybeDeliveredUntil());
         if (consumer.group != null) {
@@ -160,6 +174,10 @@ public final class Dispatchers {
 
     /** Called when a member has joined, resumed, gone offline or otherwise changed, and for one member when a pause begins or ends. */
     public void onMember(ConsumerState consumerState, MemberState state) {
+        isolation.join(consumerState, List.of(state.id()), () -> putMember(consumerState, state));
+    }
+
+    private void putMember(ConsumerState consumerState, MemberState state) {
         Dispatcher consumer = consumer(consumerState);
         PushMember known = members.get(state.id());
         boolean isResumed = known == null || !known.state.ackInbox().equals(state.ackInbox());
@@ -216,6 +234,10 @@ public final class Dispatchers {
      * @param withItsSession whether all subscriptions of its client session end
      */
     public void onMemberLeft(long subscription, boolean withItsSession) {
+        isolation.leave(subscription, () -> removeSubscription(subscription, withItsSession));
+    }
+
+    private void removeSubscription(long subscription, boolean withItsSession) {
         PushMember leaver = members.get(subscription);
         if (leaver != null) {
             takeOver(leaver.consumer);
@@ -245,14 +267,19 @@ public final class Dispatchers {
      */
     public void onMoved(List<Long> formerMembers, ConsumerSnapshot moved) {
         for (long subscription : formerMembers) {
-            PushMember former = members.get(subscription);
-            if (former != null) {
-                end(former.consumer);
-            }
-            sink.cancel(subscription);
+            isolation.leave(subscription, () -> {
+                PushMember former = members.get(subscription);
+                if (former != null) {
+                    end(former.consumer);
+                }
+                sink.cancel(subscription);
+            });
         }
         restore(moved);
-        Dispatcher consumer = consumer(moved.consumer());
+        isolation.run(moved.consumer().id(), () -> startMoved(consumer(moved.consumer())));
+    }
+
+    private void startMoved(Dispatcher consumer) {
         for (PushMember member : PushMember.allOf(consumer)) {
             member.acks.begin(logNanos.getAsLong());
             member.armTimer();
@@ -291,9 +318,45 @@ public final class Dispatchers {
         deletedByChannel.remove(channelId);
         ChannelRange deleted = channels.get(channelId);
         if (deleted != null) {
-            List.copyOf(deleted.consumers.values()).forEach(this::end);
+            List.copyOf(deleted.consumers.values())
+                    .forEach(consumer -> isolation.run(consumer.id(), () -> end(consumer)));
             channels.remove(channelId);
         }
+        isolation.onChannelDeleted(channelId);
+    }
+
+    /** Forgets a suspended consumer, without running its code. */
+    void forget(ConsumerState suspended) {
+        Dispatcher consumer = consumers.get(suspended.id());
+        if (consumer == null) {
+            channels.computeIfPresent(
+                    suspended.channelId(), (id, channel) -> channel.consumers.isEmpty() ? null : channel);
+            return;
+        }
+        for (Member member : consumer.members()) {
+            if (member instanceof PushMember push) {
+                members.remove(push.id());
+                ackInboxes.onMemberLeft(push);
+            } else if (member instanceof PullMember pull) {
+                onPullMemberLeft(pull);
+            }
+        }
+        remove(consumer);
+    }
+
+    /** By its own ID, or by that of a member; null if it is gone. */
+    @Nullable
+    ConsumerState consumerOf(long id) {
+        Member member = members.containsKey(id) ? members.get(id) : sharedMembers.get(id);
+        Dispatcher consumer = member == null ? consumers.get(id) : member.consumer;
+        return consumer == null ? null : consumer.state;
+    }
+
+    /** The ID of the consumer that has or had this ack inbox; 0 if there is none. */
+    public long consumerOfAckInbox(String ackInbox) {
+        PushMember member = ackInboxes.member(ackInbox);
+        AckInboxes.FormerEntry former = ackInboxes.formerMember(ackInbox);
+        return member != null ? member.consumer.id() : former != null ? former.consumer() : 0;
     }
 
     /** Forgets a consumer that is gone with all its members. */
@@ -492,8 +555,20 @@ public final class Dispatchers {
         return consumersOf(channelId).size() - (channelId == 0 ? withoutSubscriptions : 0);
     }
 
-    void countWithoutSubscriptions(int more) {
-        withoutSubscriptions += more;
+    void onPullMemberJoined(PullMember member) {
+        if (member.isShared()) {
+            sharedMembers.put(member.id(), member);
+        } else {
+            withoutSubscriptions++;
+        }
+    }
+
+    void onPullMemberLeft(PullMember member) {
+        if (member.isShared()) {
+            sharedMembers.remove(member.id());
+        } else {
+            withoutSubscriptions--;
+        }
     }
 
     NavigableMap<Long, Dispatcher> consumersOf(long channelId) {
@@ -519,7 +594,7 @@ public final class Dispatchers {
         for (ConsumerProgress progress : report.getConsumersList()) {
             Dispatcher consumer = consumers.get(progress.getConsumer());
             if (consumer != null) {
-                consumer.reported(progress);
+                isolation.run(consumer.id(), () -> consumer.reported(progress));
                 turns.serve(consumer);
             }
         }
@@ -530,7 +605,7 @@ public final class Dispatchers {
         for (ConsumerProgress progress : report.getConsumersList()) {
             Dispatcher consumer = consumers.get(progress.getConsumer());
             if (consumer != null) {
-                consumer.onReportLost(progress);
+                isolation.run(consumer.id(), () -> consumer.onReportLost(progress));
                 dirtyConsumers.add(consumer);
             }
         }
@@ -538,7 +613,7 @@ public final class Dispatchers {
 
     /** Reads the delivery limit again. The new limit also applies to messages that are pending already. */
     public void onLimitChanged() {
-        consumers.values().forEach(consumer -> consumer.attempts.onLimitChanged());
+        consumers.values().forEach(consumer -> isolation.run(consumer.id(), consumer.attempts::onLimitChanged));
     }
 
     /** The log has settled this message. An ack that comes now has no effect. */

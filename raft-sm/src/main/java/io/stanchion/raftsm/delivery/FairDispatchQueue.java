@@ -25,7 +25,7 @@ public final class FairDispatchQueue {
         public void run() {
             Dispatcher consumer = dispatchers.consumersOf(0).get(id);
             if (consumer != null) {
-                dispatchers.deliverNew(consumer);
+                dispatchers.isolation().run(id, () -> dispatchers.deliverNew(consumer));
             }
         }
     }

@@ -50,8 +50,8 @@ public final class PullMember extends Member {
         this.all = all;
         this.id = id;
         consumer.addMember(this);
+        all.onPullMemberJoined(this);
         all.settledEarly(consumer).forEach(this::settle);
-        all.countWithoutSubscriptions(isShared() ? 0 : 1);
     }
 
     public void serve(Demand served) {
@@ -65,7 +65,7 @@ public final class PullMember extends Member {
 
     /** Removes the member. Other members take over its pending messages; without any, the consumer is gone. */
     public void leave() {
-        all.countWithoutSubscriptions(isShared() ? 0 : -1);
+        all.onPullMemberLeft(this);
         consumer.listeners.remove(demand());
         all.removeMember(this, false);
     }

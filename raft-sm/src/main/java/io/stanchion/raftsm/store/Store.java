@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -120,6 +121,11 @@ public final class Store implements AutoCloseable {
         return isBadSector
                 || message.contains(MISSING_BLOB_FILE)
                 || rocks.getStatus().getCode() == Status.Code.Corruption;
+    }
+
+    /** Whether the database has caused this failure, for example with an I/O error. */
+    public static boolean isDatabaseFailure(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof RocksDBException || isDatabaseFailure(failure.getCause()));
     }
 
     public static CheckpointStaging checkpointStaging(Path directory, Encryption encryption) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,16 @@ final class ImportPath {
             LATEST.set(hops);
         }
         return new ImportPath(hops, null, null);
+    }
+
+    /** The pattern in the publisher's account that leads to this pattern along the path; null if there is none, as after the hop of a reply. */
+    @Nullable
+    Subject toPublisher(Subject pattern) {
+        if (before == null) {
+            return pattern;
+        }
+        Subject imported = service == null ? null : service.toImporter(pattern);
+        return imported == null ? null : before.toPublisher(imported);
     }
 
     boolean contains(ImportedService other) {

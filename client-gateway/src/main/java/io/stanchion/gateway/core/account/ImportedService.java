@@ -34,6 +34,7 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
     private final Router importer;
     private final Router exporter;
     private final SubjectMapping there;
+    private final SubjectMapping back;
     private final Import.Responses rules;
     private final ImportReplyRouter replies;
     private final SubscriptionHandle requests;
@@ -59,6 +60,12 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
                     ? new Requester(
                             before.client, path, before.importer.isEmpty() ? importer : before.importer, isOnBehalf)
                     : new Requester(sender, path, importer, isOnBehalf);
+        }
+
+        @Override
+        public boolean mayPublishToAll(Subject pattern) {
+            Subject published = path.toPublisher(pattern);
+            return published != null && client.permissions().publish().permitsAllOf(published);
         }
 
         @Override
@@ -112,6 +119,7 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         this.importer = importer;
         this.exporter = exporter;
         this.there = definition.mapping().reversed();
+        this.back = definition.mapping();
         this.rules = definition.responses();
         this.replies = new ImportReplyRouter(exporter, importer, rules, newCharge, nanoTime);
         this.latency = latency;
@@ -214,6 +222,15 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
             Message request, Subject subject, @Nullable Subject crossing, Requester requester, String client) {
         Message withInfo = RequestInfoHeader.add(request, client);
         return new Message(subject, crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
+    }
+
+    /** The importer's pattern for a pattern of the exporter; null unless this import covers it. */
+    @Nullable
+    Subject toImporter(Subject exported) {
+        if (!back.source().covers(exported)) {
+            return null;
+        }
+        return back.source().isLiteral() ? back.target() : back.apply(exported);
     }
 
     void removeExpiredReplyPaths() {

@@ -192,6 +192,11 @@ final class ImportedStream {
         }
 
         @Override
+        public void onFault() {
+            subscriber.onFault();
+        }
+
+        @Override
         public Login login() {
             return Login.FOREIGN;
         }

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPool;
@@ -77,10 +78,12 @@ public final class FanOutQueue {
     }
 
     /** A scheduled executor would hide the error, and the tasks behind this one would be stranded. */
-    private static void runReportingErrors(Runnable task) {
+    private void runReportingErrors(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException e) {
+            limitCounters.faults().record(Unit.SUBSCRIBER, "a message has not reached all its subscribers", e);
+        } catch (Error e) {
             Thread thread = Thread.currentThread();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         }

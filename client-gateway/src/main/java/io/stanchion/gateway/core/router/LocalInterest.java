@@ -7,6 +7,8 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.limit.IsolatedFaults;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.Login;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,6 +27,7 @@ final class LocalInterest implements SubscriptionHandle {
     private final long sinceNanos;
     private final AtomicReference<Subscriber> subscriber;
     private final Consumer<LocalInterest> onClose;
+    private final IsolatedFaults faults;
 
     LocalInterest(
             Subject pattern,
@@ -32,7 +35,8 @@ final class LocalInterest implements SubscriptionHandle {
             SubscriptionScope scope,
             Subscriber subscriber,
             long sinceNanos,
-            Consumer<LocalInterest> onClose) {
+            Consumer<LocalInterest> onClose,
+            IsolatedFaults faults) {
         this.pattern = pattern;
         this.queueGroup = queueGroup;
         this.scope = scope;
@@ -40,6 +44,7 @@ final class LocalInterest implements SubscriptionHandle {
         this.subscriber = new AtomicReference<>(subscriber);
         this.sinceNanos = sinceNanos;
         this.onClose = onClose;
+        this.faults = faults;
     }
 
     Subject pattern() {
@@ -78,11 +83,30 @@ final class LocalInterest implements SubscriptionHandle {
      * subject of a second request as the reply inbox of a first one, and the reply would then do what the client itself may not.
      */
     boolean deliver(Message message) {
-        return isReachedBy(message) && subscriber().deliver(message);
+        try {
+            return isReachedBy(message) && subscriber().deliver(message);
+        } catch (RuntimeException e) {
+            return onFault(e);
+        }
     }
 
     boolean trace(Message message, MessageTrace trace) {
-        return isReachedBy(message) && trace.deliver(subscriber(), message);
+        try {
+            return isReachedBy(message) && trace.deliver(subscriber(), message);
+        } catch (RuntimeException e) {
+            return onFault(e);
+        }
+    }
+
+    /**
+     * The thread belongs to the publisher, a link or the leader, and has further subscribers to serve.
+     *
+     * @return whether the message counts as taken. A service may have acted on it, so its client must not get the no-responders status
+     */
+    private boolean onFault(RuntimeException cause) {
+        faults.record(Unit.SUBSCRIBER, "a subscriber to " + pattern + " has failed on a message", cause);
+        subscriber().onFault();
+        return scope != SubscriptionScope.CLUSTER;
     }
 
     private boolean isReachedBy(Message message) {
@@ -92,7 +116,11 @@ final class LocalInterest implements SubscriptionHandle {
     /** A page comes from the leader or from another node, so a service of this node does not receive it. */
     void deliver(MessagePage page) {
         if (scope == SubscriptionScope.CLUSTER) {
-            subscriber().deliver(page);
+            try {
+                subscriber().deliver(page);
+            } catch (RuntimeException e) {
+                onFault(e);
+            }
         }
     }
 

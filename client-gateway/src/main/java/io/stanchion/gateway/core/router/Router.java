@@ -110,7 +110,8 @@ public final class Router implements MessageBus {
         if (!pattern.isPattern()) {
             throw new IllegalArgumentException("not a pattern: " + pattern);
         }
-        LocalInterest interest = new LocalInterest(pattern, queueGroup, scope, subscriber, nanoTime(), onClosed);
+        LocalInterest interest =
+                new LocalInterest(pattern, queueGroup, scope, subscriber, nanoTime(), onClosed, limitCounters.faults());
         table.add(interest);
         return interest;
     }

@@ -18,6 +18,7 @@ public final class LinkWriter {
     private final byte[] kept = new byte[KEPT_BYTES];
     private byte[] bytes = kept;
     private int length;
+    private boolean isWellFormed;
     private boolean unsubscribeHasCluster;
 
     public LinkWriter(LinkProtocol protocol) {
@@ -44,6 +45,11 @@ public final class LinkWriter {
 
     public int length() {
         return length;
+    }
+
+    /** Whether each name in the last line {@link Subject#isOneArgument() is one argument}. Otherwise the line must not be sent. */
+    public boolean isWellFormed() {
+        return isWellFormed;
     }
 
     /** Drops the temporary array of a long line, which an idle link would keep otherwise. */
@@ -118,6 +124,7 @@ public final class LinkWriter {
     private void begin(LinkVerb verb) {
         bytes = kept;
         length = verb.writeTo(bytes);
+        isWellFormed = true;
     }
 
     private void addTarget(@Nullable Subject reply, List<Subject> queues) {
@@ -133,6 +140,7 @@ public final class LinkWriter {
 
     private void add(@Nullable Subject argument) {
         if (argument != null) {
+            isWellFormed &= argument.isOneArgument();
             int at = addArgument(argument.length());
             argument.writeTo(bytes, at);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.testkit.SeededTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.Random;
 
 class LocalInterestListTest {
     private static LocalInterest interest(SubscriptionScope scope) {
-        return new LocalInterest(Subject.of("a"), null, scope, message -> true, 0, closed -> {});
+        return new LocalInterest(
+                Subject.of("a"), null, scope, message -> true, 0, closed -> {}, new LimitCounters().faults());
     }
 
     private static List<LocalInterest> content(LocalInterestList list) {

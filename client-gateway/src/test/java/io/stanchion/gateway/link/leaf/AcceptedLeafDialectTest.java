@@ -22,6 +22,7 @@ import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.SourceNames;
 import java.io.IOException;
@@ -161,6 +162,23 @@ class AcceptedLeafDialectTest {
         honest.publish("orders.new");
         honest.sync();
         assertThat(received).containsExactly("orders.new");
+    }
+
+    @Test
+    void shouldWriteNoNameWithWhiteSpace() throws Exception {
+        startHub(Permissions.ALL);
+        ScriptedPeer spoke = link();
+        spoke.say("LS+ >");
+        spoke.sync();
+
+        hub.publish("a 0\r\n\r\nLMSG forged");
+        hub.router().publish(new Message(Subject.of("a"), Subject.of("| forged"), 0, Unpooled.EMPTY_BUFFER));
+        hub.router()
+                .subscribe(Subject.of("b"), Subject.of("q\nLS+\tforged"), SubscriptionScope.CLUSTER, message -> true);
+        hub.publish("marker");
+
+        assertThat(String.join("\n", spoke.sync())).contains("marker").doesNotContain("forged");
+        assertThat(hub.router().limitCounters().count(Limit.MALFORMED_SUBJECT)).isEqualTo(3);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.stanchion.node.calls;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.TimeBudget;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.raftsm.store.WaitingReader;
@@ -153,7 +154,15 @@ final class LeaderQueryScheduler implements AutoCloseable {
                     new Read(call, offloadedReads).submit();
                 }
             } catch (RuntimeException e) {
-                log.warn("a JetStream query has failed", e);
+                if (!isClosed) {
+                    context.limitCounters()
+                            .faults()
+                            .record(
+                                    Unit.REQUEST,
+                                    "a JetStream query has failed account="
+                                            + call.request().getAccount(),
+                                    e);
+                }
                 call.reply(LeaderCallForwarder.UNAVAILABLE);
             }
         }

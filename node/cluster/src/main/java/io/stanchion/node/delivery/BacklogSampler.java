@@ -51,6 +51,10 @@ final class BacklogSampler implements MemberTimers.Listener {
 
     @Override
     public void onTimer(long subscription) {
+        dispatchers.isolation().run(subscription, () -> sample(subscription));
+    }
+
+    private void sample(long subscription) {
         SubscriptionBacklog backlog = backlogs.apply(subscription);
         if (backlog != null) {
             backlog.pruneTail(dispatchers::isPending);

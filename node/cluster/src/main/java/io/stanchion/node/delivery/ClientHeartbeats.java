@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.RequestClient;
 import io.stanchion.gateway.core.RequestClient.Outcome;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.command.CommandProto;
@@ -124,6 +125,20 @@ final class ClientHeartbeats {
             onOutcome(session, number, Outcome.NO_RESPONDERS);
             return;
         }
+        try {
+            send(session, number);
+        } catch (RuntimeException e) { // no missed heartbeat, because the client is not at fault
+            clients.to(session.clientId)
+                    .bus()
+                    .limitCounters()
+                    .faults()
+                    .record(Unit.REQUEST, "the heartbeat to client " + session.clientId + " has failed", e);
+            session.waiting--;
+            due.set(session, clocks.monotonicNanos() + intervalNanos);
+        }
+    }
+
+    private void send(Session session, long number) {
         AtomicBoolean sent = new AtomicBoolean();
         RequestClient requests = clients.to(session.clientId).requests();
         requests.request(

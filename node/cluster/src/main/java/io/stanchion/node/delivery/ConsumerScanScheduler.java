@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -28,6 +29,9 @@ final class ConsumerScanScheduler {
     private final Executor threads;
     private final Mailbox mailbox;
     private final LongSupplier nanoTime;
+    /** Gets the member whose scan has failed, on the owner's thread. */
+    private final BiConsumer<Long, RuntimeException> onFault;
+
     private final FairQueue<Entry> shortScans = new FairQueue<>(SHORT_SCANS);
     private final FairQueue<Entry> longScans = new FairQueue<>(LONG_SCANS);
 
@@ -45,20 +49,26 @@ final class ConsumerScanScheduler {
 
     private static final class Entry {
         final BudgetOwner owner;
+        /** 0 for none. */
+        final long member;
+
         final Object key;
         final Supplier<Scan> onStarted;
         final Runnable onInterrupted;
         volatile boolean isCancelled;
 
-        Entry(BudgetOwner owner, Object key, Supplier<Scan> onStarted, Runnable onInterrupted) {
+        Entry(BudgetOwner owner, long member, Object key, Supplier<Scan> onStarted, Runnable onInterrupted) {
             this.owner = owner;
+            this.member = member;
             this.key = key;
             this.onStarted = onStarted;
             this.onInterrupted = onInterrupted;
         }
     }
 
-    ConsumerScanScheduler(Executor threads, Mailbox mailbox, LongSupplier nanoTime) {
+    ConsumerScanScheduler(
+            Executor threads, Mailbox mailbox, LongSupplier nanoTime, BiConsumer<Long, RuntimeException> onFault) {
+        this.onFault = onFault;
         this.threads = threads;
         this.mailbox = mailbox;
         this.nanoTime = nanoTime;
@@ -66,17 +76,17 @@ final class ConsumerScanScheduler {
 
     /** A member has one scan at a time. Both callbacks run on the owner's thread. */
     void add(BudgetOwner owner, long member, Supplier<Scan> onStarted, Runnable onInterrupted) {
-        enqueue(new Entry(owner, member, onStarted, onInterrupted));
+        enqueue(new Entry(owner, member, member, onStarted, onInterrupted));
     }
 
     /** Beside its other scan, a member may have one for the keys of its messages. */
     void addForKeys(BudgetOwner owner, long member, Supplier<Scan> onStarted) {
-        enqueue(new Entry(owner, new KeysOf(member), onStarted, () -> {}));
+        enqueue(new Entry(owner, member, new KeysOf(member), onStarted, () -> {}));
     }
 
     /** Queues an empty scan whose outcome is this task. */
     void afterScans(BudgetOwner owner, Runnable task) {
-        enqueue(new Entry(owner, task, () -> work -> task, () -> {}));
+        enqueue(new Entry(owner, 0, task, () -> work -> task, () -> {}));
     }
 
     private void enqueue(Entry entry) {
@@ -107,8 +117,17 @@ final class ConsumerScanScheduler {
     private void start(FairQueue<Entry> queue, long nanosMax) {
         for (var next = queue.poll(); next != null; next = queue.poll()) {
             var turn = next;
-            Scan scan = turn.item().onStarted.get();
+            Scan scan = prepare(turn.item());
             threads.execute(() -> run(turn, scan, nanosMax));
+        }
+    }
+
+    private Scan prepare(Entry entry) {
+        try {
+            return entry.onStarted.get();
+        } catch (RuntimeException e) {
+            onFault.accept(entry.member, e);
+            return work -> () -> {};
         }
     }
 
@@ -122,7 +141,11 @@ final class ConsumerScanScheduler {
         mailbox.post(() -> {
             turn.end(usedNanos);
             if (entries.remove(entry.key, entry)) {
-                outcome.run();
+                try {
+                    outcome.run();
+                } catch (RuntimeException e) {
+                    onFault.accept(entry.member, e);
+                }
             }
             start(shortScans, TURN_NANOS);
             start(longScans, Long.MAX_VALUE);
@@ -139,6 +162,8 @@ final class ConsumerScanScheduler {
                 entries.put(entry.key, entry);
                 longScans.add(entry.owner.account(), entry.owner, entry);
             };
+        } catch (StackOverflowError e) {
+            return () -> onFault.accept(entry.member, new IllegalStateException(e));
         } catch (RuntimeException | Error e) {
             return () -> {
                 throw e;

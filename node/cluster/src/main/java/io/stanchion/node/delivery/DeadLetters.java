@@ -315,12 +315,18 @@ final class DeadLetters {
     private @Nullable DeadLetterProto ifFetched(ExhaustedMessage message, Supplier<@Nullable DeadLetterProto> letter) {
         DirtyConsumers consumers = dispatchers.dirtyConsumers();
         try {
-            return consumers.areDeadLettersPaused(message.consumer()) ? null : letter.get();
+            return consumers.areDeadLettersPaused(message.consumer())
+                            || dispatchers.isolation().isSuspended(message.consumer())
+                    ? null
+                    : letter.get();
         } catch (NotFetchedException miss) {
             Runnable resume = consumers.pauseDeadLetters(message.consumer());
             ExhaustedMessage.OfStream stream = message.stream();
             String account = stream == null ? QualifiedName.accountOf(message.channel()) : stream.account();
             miss.fetch(account, account, () -> mailbox.post(resume));
+            return null;
+        } catch (RuntimeException e) {
+            dispatchers.isolation().suspend(message.consumer(), e);
             return null;
         }
     }
@@ -352,15 +358,20 @@ final class DeadLetters {
             DeadLetterReply answer = i < reply.getDeadLetters().getLettersCount()
                     ? reply.getDeadLetters().getLetters(i)
                     : null;
-            if (answer == null || answer.hasRefusal()) {
-                dispatchers.onDeadLetterRefused(messages.get(i), "the log has refused it");
-            } else if (answer.hasError()) {
-                dispatchers.onDeadLetterRefused(messages.get(i), JetStreamError.describe(answer.getError()));
-            } else if (answer.getLoop()) {
-                dispatchers.onDeadLetterRefused(messages.get(i), "");
-            } else {
-                dispatchers.onDeadLetterSettled(messages.get(i));
-            }
+            ExhaustedMessage message = messages.get(i);
+            dispatchers.isolation().run(message.consumer(), () -> conclude(message, answer));
+        }
+    }
+
+    private void conclude(ExhaustedMessage message, @Nullable DeadLetterReply answer) {
+        if (answer == null || answer.hasRefusal()) {
+            dispatchers.onDeadLetterRefused(message, "the log has refused it");
+        } else if (answer.hasError()) {
+            dispatchers.onDeadLetterRefused(message, JetStreamError.describe(answer.getError()));
+        } else if (answer.getLoop()) {
+            dispatchers.onDeadLetterRefused(message, "");
+        } else {
+            dispatchers.onDeadLetterSettled(message);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.DeliverySink;
@@ -62,6 +63,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     private final LeaderClocks clocks;
 
     private final Dispatchers dispatchers;
+    private final ConsumerIsolation isolation;
+    private final ConsumerAlarms alarms;
     private final DeliveryProgressProposer reports;
     private final SubscriberReconnectMonitor inboxes;
     private final SendLoop loop;
@@ -126,7 +129,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             LeaderContext context,
             Proposer proposer,
             Mailbox mailbox,
-            BooleanSupplier mayDeliver) {
+            BooleanSupplier mayDeliver,
+            BooleanSupplier isTermOver) {
         this.proposer = proposer;
         this.clocks = context.clocks();
         this.tasks = new TimeSlicedQueue<>(clocks, () -> true, Runnable::run);
@@ -134,6 +138,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         this.limitCounters = context.memory().limitCounters();
         this.rules = settings.deadLetters();
         this.dispatchers = new Dispatchers(term.number(), clocks::logNanos, this, new PresentRules());
+        this.isolation = dispatchers.isolation();
+        this.alarms = new ConsumerAlarms(limitCounters.faults(), isTermOver, this::release, this::jetStreamNameOf);
+        isolation.reportTo(alarms);
         dispatchers.limitMemory(settings.machine().getMaxMemoryBytes());
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, mailbox, context);
         this.isPending = dispatchers::isPending;
@@ -150,7 +157,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                 inboxes,
                 dispatchers,
                 tasks,
-                (subscription, letter) -> mailbox.post(() -> dispatchers.onLetterDeleted(subscription, letter)));
+                (subscription, letter) -> mailbox.post(
+                        () -> isolation.run(subscription, () -> dispatchers.onLetterDeleted(subscription, letter))));
         stan.prefetch().setEnabledForGroups(settings.queueGroupPrefetch());
         this.newJetStream = given -> new JetStreamDeliveries(
                 loop,
@@ -168,6 +176,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     /** Handles an effect of an applied entry. Returns false for effects that do not concern only deliveries. */
     boolean perform(Effect effect) {
         assert owner.isCurrent();
+        isolation.releaseSuspended();
         if (effect instanceof MessagesChanged changed) {
             dispatchers.onMessages(changed.channelId(), changed.firstStored(), changed.lastStored());
         } else if (effect instanceof MemberChanged changed) {
@@ -175,7 +184,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         } else if (effect instanceof MemberLeft left) {
             dispatchers.onMemberLeft(left.subscription(), left.withItsSession());
         } else if (effect instanceof Acknowledged last) {
-            dispatchers.acknowledge(last.ackInbox(), last.done());
+            isolation.run(
+                    dispatchers.consumerOfAckInbox(last.ackInbox()),
+                    () -> dispatchers.acknowledge(last.ackInbox(), last.done()));
         } else if (effect instanceof ConsumerMoved moved) {
             dispatchers.onMoved(moved.formerMembers(), moved.consumer());
         } else if (effect instanceof ConsumerRestored restored) {
@@ -191,9 +202,11 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
             withJetStream(consumers -> consumers.onMember(changed.consumer(), changed.member(), changed.isCreated()));
         } else if (effect instanceof Effect.MessagesResent resent) {
             counters.onResent(resent.sequences().size() + resent.copies());
-            dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());
-            withJetStream(consumers ->
-                    consumers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters()));
+            isolation.run(resent.consumer(), () -> {
+                dispatchers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters());
+                withJetStream(consumers ->
+                        consumers.onResent(resent.consumer(), resent.index(), resent.sequences(), resent.letters()));
+            });
         } else if (effect instanceof JetStreamMemberLeft left) {
             withJetStream(consumers -> consumers.onMemberLeft(left.member(), left.isMoved()));
         } else {
@@ -226,7 +239,11 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         long since = clocks.monotonicNanos();
         Runnable task = () -> {
             if (clocks.monotonicNanos() - since <= waitNanosMax) {
-                withJetStream(request);
+                try {
+                    withJetStream(request);
+                } catch (RuntimeException e) {
+                    alarms.onRequestFault(account, e);
+                }
             }
         };
         if (dispatchers.isActive() && early.isEmpty()) {
@@ -253,12 +270,13 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                 account,
                 request.hasPull() ? Long.MAX_VALUE : ACKS_NANOS_MAX,
                 consumers -> consumers.onRequest(account, request, reply -> {
+                    Runnable confirm = () -> onReply.accept(consumers.confirm(account, request, reply));
                     if (reply.getDeliveredUntil() == 0) {
                         onReply.accept(reply);
                     } else if (request.getAcksCount() > 0) {
-                        afterReport(account, () -> onReply.accept(reply));
+                        afterReport(account, confirm);
                     } else {
-                        reports.whenRecorded(account, () -> onReply.accept(reply));
+                        reports.whenRecorded(account, confirm);
                     }
                 }));
     }
@@ -299,7 +317,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     void acknowledge(StanAcks acks, Runnable onCommitted) {
         assert owner.isCurrent();
         if (!acks.getAnswered().isEmpty()) {
-            dispatchers.onSubscribeAnswered(acks.getAnswered());
+            isolation.run(
+                    dispatchers.consumerOfAckInbox(acks.getAnswered()),
+                    () -> dispatchers.onSubscribeAnswered(acks.getAnswered()));
             onCommitted.run();
             return;
         }
@@ -317,9 +337,13 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     private void settle(WaitingAcks waiting, AckProto ack) {
         if (SequenceRanges.checkPairs(ack.getRangesList()).isEmpty()) { // a faulty peer must not stop this leader
-            prefetcher.onAck(ack);
-            stan.prefetch().onAck(ack);
-            dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
+            try {
+                prefetcher.onAck(ack);
+                stan.prefetch().onAck(ack);
+                dispatchers.acknowledge(ack.getAckInbox(), SequenceRanges.fromPairs(ack.getRangesList()));
+            } catch (RuntimeException e) {
+                isolation.suspend(dispatchers.consumerOfAckInbox(ack.getAckInbox()), e);
+            }
         }
         waiting.countDown();
     }
@@ -342,7 +366,19 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         }
         boolean hasMore = loop.runSlice();
         reports.propose();
-        return hasMore || !tasks.isEmpty();
+        return isolation.releaseSuspended() || hasMore || !tasks.isEmpty();
+    }
+
+    private String jetStreamNameOf(long member) {
+        return jetStream == null ? "" : jetStream.consumers().nameOf(member);
+    }
+
+    private void release(long member) {
+        ackDeadlines.cancel(member);
+        stan.withdraw(member);
+        if (jetStream != null) {
+            jetStream.consumers().release(member);
+        }
     }
 
     @Override
@@ -352,7 +388,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     @Override
     public void onTimer(long subscription) {
-        dispatchers.expire(subscription);
+        isolation.run(subscription, () -> dispatchers.expire(subscription));
     }
 
     /** The next consumers, see {@link Dispatchers#statusesAfter}, and how many there are in all; empty until the term has begun. */
@@ -383,6 +419,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     }
 
     void close() {
+        alarms.close();
         loop.close();
         counters.onTermEnded(loop.large().memory());
         stan.close();
@@ -477,7 +514,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     @Override
     public void onReturned(long subscription, long presentUntilNanos) {
-        dispatchers.onSubscriberReconnected(subscription, presentUntilNanos);
+        isolation.run(subscription, () -> dispatchers.onSubscriberReconnected(subscription, presentUntilNanos));
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.store.MessageReader;
-import io.stanchion.raftsm.store.NotFetchedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -89,9 +88,9 @@ final class DeliveryPage implements MessageReader.ReferenceSink {
             } else {
                 DeadLetterReader.read(reader, letter, this);
             }
-        } catch (NotFetchedException miss) {
+        } catch (RuntimeException e) {
             clear(); // otherwise the rest would look deleted to the next caller
-            throw miss;
+            throw e;
         }
         if (bytes(count) < bytes.length / 2) {
             // A queued message retains the whole array.

@@ -10,6 +10,7 @@ import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
@@ -42,6 +43,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     private final SendLoop loop;
     private final JetStreamDeliveryContext context;
     private final Leader leader;
+    private final ConsumerIsolation isolation;
     private final MessageReader reader;
     private final JetStreamConsumers consumers;
     private final ConsumerScanScheduler scans;
@@ -84,9 +86,11 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
         this.context = context;
         this.leader = leader;
         reader = leader.reader;
+        isolation = leader.dispatchers.isolation();
         consumers = new JetStreamConsumers(leader.dispatchers, loop.term().number(), leader.clocks::logNanos, this);
-        scans = new ConsumerScanScheduler(scanThreads, leader.mailbox, leader.clocks::monotonicNanos);
-        encoder = new JetStreamEncoder(loop, context.routers(), consumers);
+        scans = new ConsumerScanScheduler(
+                scanThreads, leader.mailbox, leader.clocks::monotonicNanos, isolation::suspend);
+        encoder = new JetStreamEncoder(loop, context.routers(), consumers, isolation);
         timers = new MemberTimers(leader.tasks, this);
         recalls = new PendingRecalls(leader.clocks::logNanos);
         watches = new SubscriberWatches(
@@ -94,7 +98,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
                 (account, task) -> leader.mailbox.post(() -> leader.tasks.add(account, task)),
                 consumers::onSubscribersChanged);
         views = new ViewMessageFinder(
-                context.streams(), loop.loaders(), leader.mailbox, new SkippedMessages(leader.dispatchers));
+                context.streams(), loop.loaders(), leader.mailbox, new SkippedMessages(leader.dispatchers), isolation);
     }
 
     ViewMessageFinder views() {

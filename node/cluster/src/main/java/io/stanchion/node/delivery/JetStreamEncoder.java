@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
@@ -38,6 +39,7 @@ final class JetStreamEncoder {
     private static final int WAITING_ITEMS_MAX = 1_024;
 
     private final SendLoop loop;
+    private final ConsumerIsolation isolation;
     private final Function<String, Router> routers;
     private final JetStreamConsumers consumers;
 
@@ -65,6 +67,7 @@ final class JetStreamEncoder {
     /** What one member has yet to send to one connection. */
     private final class Outbox {
         final long id = ++lastOutboxId;
+        final long member;
 
         /** Each item publishes something. */
         final Deque<Runnable> items = new ArrayDeque<>();
@@ -72,13 +75,28 @@ final class JetStreamEncoder {
         boolean isWaiting;
         boolean isMemberGone;
 
+        Outbox(long member) {
+            this.member = member;
+        }
+
+        /** The rest is dropped, because it must not overtake the item that has failed. */
+        void onFault(RuntimeException cause) {
+            items.clear();
+            unsent.removeIf(each -> each.outboxId == id);
+            isolation.suspend(member, cause);
+        }
+
         /** Returns whether all was sent. */
         boolean tryFlush() {
             while (!items.isEmpty() && !loop.large().isBusy(this) && loop.mayDeliver()) {
-                if (items.element() instanceof LargeItem large) {
-                    large.run();
-                } else {
-                    items.remove().run();
+                try {
+                    if (items.element() instanceof LargeItem large) {
+                        large.run();
+                    } else {
+                        items.remove().run();
+                    }
+                } catch (RuntimeException e) {
+                    onFault(e);
                 }
             }
             isWaiting |= !items.isEmpty();
@@ -87,7 +105,12 @@ final class JetStreamEncoder {
     }
 
     /** @param routers by the name of the account */
-    JetStreamEncoder(SendLoop loop, Function<String, Router> routers, JetStreamConsumers consumers) {
+    JetStreamEncoder(
+            SendLoop loop,
+            Function<String, Router> routers,
+            JetStreamConsumers consumers,
+            ConsumerIsolation isolation) {
+        this.isolation = isolation;
         this.consumers = consumers;
         this.loop = loop;
         this.routers = routers;
@@ -172,8 +195,6 @@ final class JetStreamEncoder {
         if (member != pageMember || !Objects.equals(to, pageDestination)) {
             endPage();
         }
-        pageMember = member;
-        pageDestination = to;
         int start = count == 0 ? 0 : ends[count - 1];
         int end = start + JetStreamPageFormat.LENGTHS_BYTES + message.size();
         if (end > bytes.length) {
@@ -184,6 +205,8 @@ final class JetStreamEncoder {
             ends = Arrays.copyOf(ends, 2 * count);
         }
         ends[count++] = end;
+        pageMember = member;
+        pageDestination = to; // last, so that an exception leaves no empty page to the next member
     }
 
     /** Writes a message in the {@link JetStreamPageFormat}. */
@@ -210,7 +233,7 @@ final class JetStreamEncoder {
     }
 
     private Outbox outboxOf(long member, Destination to) {
-        return outboxes.computeIfAbsent(new OutboxKey(member, to.connection()), first -> new Outbox());
+        return outboxes.computeIfAbsent(new OutboxKey(member, to.connection()), first -> new Outbox(member));
     }
 
     private void publish(Destination to, @Nullable Subject reply, int headerBytes, ByteBuf content) {
@@ -279,6 +302,11 @@ final class JetStreamEncoder {
         public boolean isAbandoned() {
             return outbox.isMemberGone
                     || routers.apply(to.account()).destination(subjectOf(to), to.recipient()) == null;
+        }
+
+        @Override
+        public void onFault(RuntimeException cause) {
+            outbox.onFault(cause);
         }
 
         /** Each iteration flushes the outboxes, and the consumers poll a congested destination. */

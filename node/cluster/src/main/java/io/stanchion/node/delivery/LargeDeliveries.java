@@ -49,6 +49,9 @@ final class LargeDeliveries {
         /** Called about once a second while object storage does not return the data. */
         default void onStalled() {}
 
+        /** The delivery has failed, and must not start again. */
+        void onFault(RuntimeException cause);
+
         /** The target is no longer busy. */
         void onIdle();
     }
@@ -143,7 +146,8 @@ final class LargeDeliveries {
                 leader.execute(() -> onMiss(miss, content, miss.sequence() == firstChunk ? waits : 0));
             } catch (RuntimeException e) {
                 leader.execute(() -> {
-                    throw e;
+                    content.release();
+                    receiver.onFault(e);
                 });
             }
         }
@@ -190,7 +194,8 @@ final class LargeDeliveries {
                 };
             } catch (RuntimeException e) {
                 return () -> {
-                    throw e;
+                    receiver.onFault(e);
+                    resume();
                 };
             }
         }
@@ -205,6 +210,8 @@ final class LargeDeliveries {
                 } else {
                     receiver.skip();
                 }
+            } catch (RuntimeException e) {
+                receiver.onFault(e);
             } finally {
                 content.release();
             }

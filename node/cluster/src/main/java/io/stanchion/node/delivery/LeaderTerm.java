@@ -81,7 +81,8 @@ final class LeaderTerm implements Runnable {
         this.heartbeats = new ClientHeartbeats(settings, context.clients(), proposer, this::post, clocks);
         this.pauseDetector = new PauseDetector(settings.pauseThresholdNanos(), proposer, clocks);
         this.lease = new LeaderLease(context.isHeard(), settings.electionNanosMin(), clocks);
-        this.deliveries = new Deliveries(Term.of(term), settings, context, proposer, this::post, this::mayDeliver);
+        this.deliveries =
+                new Deliveries(Term.of(term), settings, context, proposer, this::post, this::mayDeliver, () -> closed);
     }
 
     long term() {

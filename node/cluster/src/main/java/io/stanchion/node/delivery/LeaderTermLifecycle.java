@@ -1,5 +1,6 @@
 package io.stanchion.node.delivery;
 
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -267,7 +268,15 @@ public final class LeaderTermLifecycle implements AutoCloseable {
         CompletableFuture<Optional<T>> answer = new CompletableFuture<>();
         boolean isAccepted = leading.execute(() -> {
             if (!answer.isDone()) { // otherwise the caller has stopped waiting
-                answer.complete(question.apply(leading.deliveries()));
+                try {
+                    answer.complete(question.apply(leading.deliveries()));
+                } catch (RuntimeException e) {
+                    context.memory()
+                            .limitCounters()
+                            .faults()
+                            .record(Unit.REQUEST, "the consumers could not be listed", e);
+                    answer.completeExceptionally(e);
+                }
             }
         });
         try {

@@ -10,6 +10,7 @@ import io.stanchion.gateway.stan.StanSubjects;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.store.MessageReader;
@@ -33,6 +34,7 @@ final class StanDeliveries implements SendLoop.Sender {
     static final int PAGE_BYTES = 128 * 1024;
 
     private final SendLoop loop;
+    private final ConsumerIsolation isolation;
     private final AccountBuses clients;
     private final StanCounters counters;
     private final MessageReader reader;
@@ -61,6 +63,7 @@ final class StanDeliveries implements SendLoop.Sender {
             BiConsumer<Long, LetterReference> onLetterDeleted) {
         this.onLetterDeleted = onLetterDeleted;
         this.loop = loop;
+        this.isolation = dispatchers.isolation();
         this.clients = context.clients();
         this.counters = context.counters();
         this.reader = context.reader();
@@ -115,10 +118,10 @@ final class StanDeliveries implements SendLoop.Sender {
         if (backlog == null) {
             return;
         }
-        if (!loop.large().isBusy(subscription)) {
-            sendIfReady(subscription, backlog);
-        }
-        if (!backlog.isEmpty()) {
+        if (!loop.large().isBusy(subscription)
+                && !isolation.run(subscription, () -> sendIfReady(subscription, backlog))) {
+            withdraw(subscription);
+        } else if (!backlog.isEmpty()) {
             sampler.watch(subscription);
         }
     }
@@ -339,6 +342,12 @@ final class StanDeliveries implements SendLoop.Sender {
         public void skip() {
             backlog.advance(delivery.first(), 0, 0);
             removeIfEmpty(delivery.subscription(), backlog);
+        }
+
+        @Override
+        public void onFault(RuntimeException cause) {
+            isolation.suspend(delivery.subscription(), cause);
+            withdraw(delivery.subscription());
         }
 
         @Override

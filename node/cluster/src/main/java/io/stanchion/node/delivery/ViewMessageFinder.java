@@ -3,6 +3,7 @@ package io.stanchion.node.delivery;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SubjectFilter;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.Delivery;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
@@ -27,6 +28,7 @@ final class ViewMessageFinder {
     private final FairExecutor loaders;
     private final Mailbox mailbox;
     private final SkippedMessages skipped;
+    private final ConsumerIsolation isolation;
 
     /** By subscription, while a lookup for it is running. */
     private final Map<Long, List<Request>> waiting = new HashMap<>();
@@ -36,7 +38,13 @@ final class ViewMessageFinder {
     /** @param nextMatch no message of the view is between the delivery and this sequence */
     private record Result(Request request, SequenceRanges matches, long nextMatch) {}
 
-    ViewMessageFinder(StreamReader streams, FairExecutor loaders, Mailbox mailbox, SkippedMessages skipped) {
+    ViewMessageFinder(
+            StreamReader streams,
+            FairExecutor loaders,
+            Mailbox mailbox,
+            SkippedMessages skipped,
+            ConsumerIsolation isolation) {
+        this.isolation = isolation;
         this.streams = streams;
         this.loaders = loaders;
         this.mailbox = mailbox;
@@ -67,11 +75,21 @@ final class ViewMessageFinder {
                         content -> requests.stream()
                                 .map(request -> lookUp(request, filter, content))
                                 .toList());
-                mailbox.post(() -> finish(first.subscription(), Objects.requireNonNullElse(results, List.of())));
+                post(
+                        requests.get(0),
+                        () -> finish(first.subscription(), Objects.requireNonNullElse(results, List.of())));
             } catch (RuntimeException e) {
-                mailbox.post(() -> {
+                post(requests.get(0), () -> {
                     throw e;
                 });
+            }
+        });
+    }
+
+    private void post(Request request, Runnable outcome) {
+        mailbox.post(() -> {
+            if (!isolation.run(request.consumer, outcome)) {
+                waiting.remove(request.delivery.subscription());
             }
         });
     }

@@ -15,7 +15,10 @@ class ConsumerScanSchedulerTest {
 
     private long nowNanos;
     private final Deque<Runnable> running = new ArrayDeque<>();
-    private final ConsumerScanScheduler scans = new ConsumerScanScheduler(running::add, Runnable::run, () -> nowNanos);
+    private final ConsumerScanScheduler scans =
+            new ConsumerScanScheduler(running::add, Runnable::run, () -> nowNanos, (member, cause) -> {
+                throw cause;
+            });
     private final List<Integer> finished = new ArrayList<>();
     private final List<Integer> interrupted = new ArrayList<>();
 

@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.limit.IsolatedFaults;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.command.AckProto;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -55,6 +57,11 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     static final int TIMEOUT_MILLIS = 10_000;
     static final int ELECTION_MILLIS = 300;
     static final long SLEEP_NANOS_MAX = 125 * MILLI;
+
+    private final MemoryPlan memory = MemoryPlan.ofWholeHeap();
+    final IsolatedFaults isolated = memory.limitCounters().faults();
+    /** A read of one of these messages throws. Any other reason for a suspension fails the test. */
+    final Set<Long> poisoned = new HashSet<>();
 
     final Router router = new Router();
 
@@ -91,6 +98,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
 
     final LeaderTerm term;
     long timestampNanos = 1_700_000_000_000_000_123L;
+    private int failedReads;
     private long suspendedMillis;
     private long nowNanos = 1_000_000_000_000_000_000L;
 
@@ -132,7 +140,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
                 clocks,
                 id -> "",
                 (what, cause) -> faults.add(cause),
-                MemoryPlan.ofWholeHeap());
+                memory);
     }
 
     long now() {
@@ -170,6 +178,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
         while (busy) {
             busy = term.runOnce();
         }
+        assert isolated.suspendedConsumers() <= failedReads : isolated.warning();
     }
 
     /** Runs the term until other threads have done their part. */
@@ -366,6 +375,10 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     public void read(long channelId, long first, long last, Sink sink) {
         reads.add(first + ".." + last);
         for (long sequence = first; sequence <= last; sequence++) {
+            if (poisoned.contains(sequence)) {
+                failedReads++;
+                throw new IllegalStateException("poisoned");
+            }
             ByteString record = records.get(sequence);
             if (record != null) {
                 sink.onMessage(sequence, timestampNanos, record);

@@ -351,6 +351,34 @@ class LeaderTermTest {
     }
 
     @Test
+    void shouldSuspendOnlyTheSubscriptionWhoseDeliveryThrows() {
+        LeaderFixture leader = afterTheStartOfItsTerm();
+        var first = leader.subscribe("first");
+        var second = leader.subscribe("second");
+        leader.perform(LeaderFixture.subscribed(1, "first", 1));
+        leader.store(2, "", "b");
+        leader.perform(LeaderFixture.stored(2));
+        leader.poisoned.add(1L);
+
+        leader.perform(LeaderFixture.subscribed(2, "second", 2));
+        leader.poisoned.remove(1L);
+        var withSamePage = leader.subscribe("third");
+        leader.perform(LeaderFixture.subscribed(3, "third", 2));
+        leader.pass(SECOND);
+
+        assertThat(first).hasSize(2);
+        assertThat(second).isEmpty();
+        assertThat(withSamePage).hasSize(2);
+        assertThat(leader.proposed)
+                .flatMap(command -> command.getProgress().getConsumersList())
+                .extracting(progress -> progress.getConsumer())
+                .containsOnly(1L, 3L);
+        assertThat(leader.isolated.suspendedConsumers()).isOne();
+        leader.perform(new Effect.MemberLeft(2, false));
+        assertThat(leader.isolated.suspendedConsumers()).isZero();
+    }
+
+    @Test
     void shouldReportCorruptionAsAFault() throws Exception {
         AtomicReference<Throwable> fault = new AtomicReference<>();
         LeaderContext context = contextReading((id, first, last, to) -> {

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.calls.LeaderCallContext;
@@ -63,6 +64,7 @@ final class SimulatedCluster implements DeliveryGateways {
     List<DeadLetterRules.Rule> deadLetterRules = List.of();
 
     private final Random random;
+    private final MemoryPlan memory = MemoryPlan.ofWholeHeap();
     private Node leader = nodes.get(0);
     private @Nullable LeaderTerm term;
     private long termNumber;
@@ -369,6 +371,7 @@ final class SimulatedCluster implements DeliveryGateways {
             machine.commit(termNumber, (number, effects) -> leading.submit(effects));
         }
         boolean unused = leading.runOnce();
+        assert memory.limitCounters().faults().count(Unit.CONSUMER) == 0 : "a consumer has failed; see the log";
     }
 
     private void elect() {
@@ -392,7 +395,7 @@ final class SimulatedCluster implements DeliveryGateways {
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
                 },
-                MemoryPlan.ofWholeHeap());
+                memory);
         SettingsProto settings =
                 SettingsProto.newBuilder().setHeartbeatFailCount(10).build();
         LeaderSettings leaderSettings =

@@ -86,7 +86,7 @@ final class MqttSessionLister {
                 next = message.getSequence() + 1;
                 MqttSessionStatus.of(message)
                         .ifPresent(session -> found.put(
-                                stream.account() + " " + session.clientId(),
+                                stream.account() + " " + message.getSubject().toStringUtf8(),
                                 describe(session, message.getTimeNanos(), lags)
                                         .setAccount(stream.account())
                                         .build()));

@@ -2,6 +2,7 @@ package io.stanchion.node.admin;
 
 import static io.stanchion.node.admin.HumanFormat.count;
 
+import io.stanchion.gateway.jetstream.JetStreamAdminClient;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.ExposedNames;
 import io.stanchion.proto.JetStreamError;
@@ -64,9 +65,12 @@ final class StreamCommands {
             throws AdminException, InterruptedException {
         if (!request.getAll() && request.getUpTo() <= 0) {
             throw new AdminException(Refused.INVALID, "specify which messages to delete: all, or up to a sequence");
+        } else if (!request.getSubject().isEmpty() && !JetStreamAdminClient.isPattern(request.getSubject())) {
+            throw new AdminException(Refused.INVALID, "the subject is invalid; use one like orders.eu or orders.>");
         }
         StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         PurgeProto.Builder purge = PurgeProto.newBuilder()
+                .setFilter(request.getSubject())
                 .setSequence(request.getUpTo() <= 0 ? 0 : Math.min(request.getUpTo(), Long.MAX_VALUE - 1) + 1);
         long end = System.nanoTime() + nanosMax;
         long messages = 0;

@@ -37,7 +37,8 @@ record StreamDryRun(DryRun.Cluster cluster) {
         long deleted = Math.max(0, Math.min(stream.getMessages(), last + 1 - stream.getFirstSequence()));
         purge.setStreamId(stream.getStreamId()).setUpTo(deleted == 0 ? 0 : last);
         return "This deletes up to %d of the %s of %s."
-                .formatted(deleted, count(stream.getMessages(), "message"), title(stream));
+                        .formatted(deleted, count(stream.getMessages(), "message"), title(stream))
+                + (purge.getSubject().isEmpty() ? "" : " It keeps those that do not match " + purge.getSubject());
     }
 
     String describe(DeleteConsumerRequest.Builder delete) throws IOException {

@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.stanchion.gateway.core.memory.LargeMessageMemory.Usage;
 import io.stanchion.gateway.security.tls.ServerTls;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.Limit;
 import io.stanchion.node.monitor.MetricFamilies.Labelled;
 import io.stanchion.raftsm.model.view.ChannelStatus;
@@ -72,6 +73,7 @@ final class LabelledCollector implements MultiCollector {
                                 limit))
                         .toList(),
                 nodeInfo.memory().limitCounters()::count);
+        internalErrors(families);
         largeMessages(families);
         new LinkMetrics(node.network(), families).collect();
         boolean isOn = nodeInfo.metricsMax() > 0 && node.outdatedReason().isEmpty();
@@ -99,6 +101,16 @@ final class LabelledCollector implements MultiCollector {
                         .map(total -> new Labelled<>(MetricFamilies.labels("of", total.getKey()), total.getValue()))
                         .toList(),
                 total -> max == 0 ? 0 : Math.max(0, total - max));
+    }
+
+    private void internalErrors(MetricFamilies families) {
+        families.counter(
+                "stanchion_internal_errors",
+                "Internal errors that have ended one unit of work, and nothing else; the log has their stack traces",
+                Stream.of(Unit.values())
+                        .map(unit -> new Labelled<>(MetricFamilies.labels("unit", unit.label()), unit))
+                        .toList(),
+                nodeInfo.memory().limitCounters().faults()::count);
     }
 
     private void largeMessages(MetricFamilies families) {

@@ -42,6 +42,10 @@ final class MetricsPage {
 
     private void replica(NodeView node) {
         gauge(
+                "stanchion_suspended_consumers",
+                "Consumers that this leader does not serve after an internal error",
+                () -> nodeInfo.memory().limitCounters().faults().suspendedConsumers());
+        gauge(
                 "stanchion_ready",
                 "1 if this node is fit to serve",
                 () -> node.notReadyReason().isEmpty() ? 1 : 0);

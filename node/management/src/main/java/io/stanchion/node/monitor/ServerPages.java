@@ -124,6 +124,7 @@ final class ServerPages {
         // It is unknown which replica is wrong, so clients may use this one.
         String problem = disagreement.isEmpty() ? node.secondCluster() : disagreement;
         problem = problem.isEmpty() ? node.clock().warning() : problem;
+        problem = problem.isEmpty() ? nodeInfo.memory().limitCounters().faults().warning() : problem;
         return problem.isEmpty() ? liveness() : warning(problem);
     }
 

@@ -18,6 +18,7 @@ import io.stanchion.proto.jetstream.ReplicaInfo;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamInfo;
 import io.stanchion.proto.jetstream.StreamState;
+import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
@@ -222,7 +223,8 @@ public final class StoredStreams implements JetStreamView {
                 .setBytes(4 << 20)
                 .addMessagesBuilder()
                 .setSequence(sequence)
-                .setSubject(ByteString.copyFromUtf8("$MQTT.sess.device" + sequence));
+                .setSubject(ByteString.copyFromUtf8("$MQTT.sess.device" + sequence))
+                .setData(SessionRecord.newBuilder().setId("s").build().toByteString());
         return reply.build();
     }
 }

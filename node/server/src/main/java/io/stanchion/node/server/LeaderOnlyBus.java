@@ -42,6 +42,11 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
 
         /** Requests are admitted one by one. */
         @Override
+        public void onFault() {
+            subscriber.onFault();
+        }
+
+        @Override
         public boolean takesPlainPages() {
             return false;
         }

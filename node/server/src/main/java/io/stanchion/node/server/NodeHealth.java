@@ -3,6 +3,7 @@ package io.stanchion.node.server;
 import io.stanchion.gateway.service.LatencyHistogram;
 import io.stanchion.gateway.service.MessageCounters;
 import io.stanchion.gateway.stan.StanCounters;
+import io.stanchion.limit.IsolatedFaults;
 import io.stanchion.node.cluster.HealthCheck;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.proto.admin.LatencyInfo;
@@ -14,7 +15,12 @@ import java.util.function.Supplier;
 
 /** Reports the health of this node to admin requests. */
 record NodeHealth(
-        HealthCheck healthCheck, LocalReplica local, MembershipServices member, ClientServices clients, Instant start)
+        HealthCheck healthCheck,
+        LocalReplica local,
+        MembershipServices member,
+        ClientServices clients,
+        IsolatedFaults faults,
+        Instant start)
         implements Supplier<NodeInfo> {
     @Override
     public NodeInfo get() {
@@ -26,7 +32,7 @@ record NodeHealth(
                 .setReached(true)
                 .setVersion(ProgramName.VERSION)
                 .setReady(notReady.isEmpty())
-                .setState(notReady.isEmpty() ? member.warning() : notReady)
+                .setState(notReady.isEmpty() ? warning() : notReady)
                 .setUptimeMillis(Duration.between(start, Instant.now()).toMillis())
                 .setConnections(Math.toIntExact(clients.gateway().metrics().connections()))
                 .setPublishedMessages(counted.messagesIn() + streams.messagesIn())
@@ -43,6 +49,11 @@ record NodeHealth(
         }
         addLatency(counted.publishLatency().counts(), streams.publishLatency().counts(), info);
         return info.build();
+    }
+
+    private String warning() {
+        String ofCluster = member.warning();
+        return ofCluster.isEmpty() ? faults.warning() : ofCluster;
     }
 
     private static void addLatency(long[] counts, long[] streamCounts, NodeInfo.Builder info) {

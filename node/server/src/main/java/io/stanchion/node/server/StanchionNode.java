@@ -138,7 +138,15 @@ public final class StanchionNode implements AutoCloseable {
                 events);
         this.admin = clients.adminParts()
                 .newService(
-                        links, member.level(), new NodeHealth(healthCheck, replica, member, clients, Instant.now()));
+                        links,
+                        member.level(),
+                        new NodeHealth(
+                                healthCheck,
+                                replica,
+                                member,
+                                clients,
+                                config.memory().limitCounters().faults(),
+                                Instant.now()));
         NodeInfo nodeInfo = ComponentConfigs.nodeInfo(config, clients.gateway(), streamingId);
         NodeView view = new RunningNodeView(
                 healthCheck,

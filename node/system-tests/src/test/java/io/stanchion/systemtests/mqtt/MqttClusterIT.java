@@ -15,6 +15,7 @@ import io.nats.client.Connection;
 import io.nats.client.Subscription;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfoOptions;
+import io.stanchion.systemtests.fixture.Shell;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.InSuite;
@@ -36,7 +37,10 @@ class MqttClusterIT extends MqttChecks {
 
     @BeforeAll
     void start() throws Exception {
-        cluster = TestCluster.startWith(SETTINGS + ACCOUNTS, 3, List.of("account: A"));
+        String successor =
+                "{user: successor, password: p, permissions: {subscribe: \"p.>\", channels: {client_ids: moved}}}\n";
+        cluster = TestCluster.startWith(
+                SETTINGS + ACCOUNTS.replace("{user: plain", successor + "{user: plain"), 3, List.of("account: A"));
         TestNode leader = cluster.awaitLeader();
         List<TestNode> followers =
                 cluster.nodes().stream().filter(each -> each != leader).toList();
@@ -59,10 +63,53 @@ class MqttClusterIT extends MqttChecks {
     @Test
     void shouldKeepASessionFromOtherRestrictedUsers() throws Exception {
         RawMqttClient owner = connect(first, PERSISTENT | LOGIN, "owned", "limited", "secret");
-        open(second).connect(CLEAN | LOGIN, "owned", "other", "p").expect("CONNACK 5");
+        connect(second, CLEAN | LOGIN, "owned", "other", "p");
         owner.send(0xc0).expect("PINGRESP 0");
         connect(second, CLEAN, "owned");
         owner.expectEnd();
+    }
+
+    private RawMqttClient resumeAs(String clientId, String user, String password) throws IOException {
+        RawMqttClient client = open(second).connect(PERSISTENT | LOGIN, clientId, user, password);
+        client.expect(SESSION_PRESENT);
+        return client;
+    }
+
+    @Test
+    void shouldLetNoUserLockOutOrReadTheDeviceOfAnother() throws Exception {
+        connect(first, PERSISTENT | LOGIN, "taken", "other", "p").disconnect();
+        subscribed(connect(first, PERSISTENT | LOGIN, "taken", "limited", "secret"), "p/taken/x", 1)
+                .disconnect();
+        publish(connect(first, CLEAN, ""), "p/taken/x", "x", 0);
+
+        resumeAs("taken", "other", "p").send(0xc0).expect("PINGRESP 0");
+        connect(first, CLEAN | LOGIN, "taken", "other", "p").disconnect();
+
+        assertThat(resumeAs("taken", "limited", "secret").read().topic()).isEqualTo("p/taken/x");
+    }
+
+    @Test
+    void shouldMoveASessionToTheUserToWhomItsClientIdIsAssigned() throws Exception {
+        subscribed(connect(first, PERSISTENT | LOGIN, "moved-1", "limited", "secret"), "p/moved/x", 1)
+                .disconnect();
+        publish(connect(first, CLEAN, ""), "p/moved/x", "x", 0);
+
+        assertThat(resumeAs("moved-1", "successor", "p").read().topic()).isEqualTo("p/moved/x");
+        open(first).connect(PERSISTENT | LOGIN, "moved-1", "limited", "secret").expect(NEW_SESSION);
+    }
+
+    @Test
+    void shouldLetAnOperatorPurgeABacklogAndKeepItsSession() throws Exception {
+        subscribed(connect(first, PERSISTENT, "purged"), "purged", 1).disconnect();
+        RawMqttClient writer = connect(first, CLEAN, "");
+        publish(writer, "purged", "old", 0);
+
+        Shell purge = Shell.run(
+                node, "purge-stream", "A/$MQTT_sessions", "--all", "--subject", "$MQTT.msgs.purged.>", "--yes");
+        publish(writer, "purged", "new", 0);
+
+        assertThat(purge.out()).contains("deleted 1 message");
+        assertThat(resume(second, "purged").read().body()).isEqualTo("new");
     }
 
     /** nats-server maps a will before the login, so without the mappings of the user's account. */

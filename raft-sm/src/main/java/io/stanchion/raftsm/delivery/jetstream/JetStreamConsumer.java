@@ -283,6 +283,14 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sink.cancel(member.id());
     }
 
+    /** Unlike {@link #close}, this leaves the consumer in the log, so its clients must not be told of a deletion. */
+    void onSuspended() {
+        cursor.close();
+        endRequests();
+        prefetch.recall(logNanos.getAsLong());
+        retryDeferredAcks();
+    }
+
     // Clients
 
     boolean mayBeUsedBy(String restrictedUser) {

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerInfo;
+import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
@@ -48,10 +50,13 @@ public final class JetStreamConsumers {
     private static final int PAGE_RANGES_MAX = 32_768;
 
     private final Dispatchers dispatchers;
+    private final ConsumerIsolation isolation;
     private final long term;
     private final LongSupplier logNanos;
     private final JetStreamSink sink;
     private final Map<Long, JetStreamConsumer> byId = new HashMap<>();
+    /** The members that have left {@link #byId} after an exception. They keep their names. */
+    private final Map<Long, Suspended> suspended = new HashMap<>();
 
     /** The IDs of each stream's members by name, deferred ones too. Both maps have the same values, and none is empty. */
     private final Map<StreamName, NavigableMap<String, Long>> byStream = new HashMap<>();
@@ -68,16 +73,21 @@ public final class JetStreamConsumers {
     private final DeferredConsumers deferred;
     private long deliveredUntilNanos;
 
+    private record Suspended(long channelId, JetStreamMemberState state) {}
+
     private record StreamName(String account, String name) {}
 
     /** @param logNanos the log's clock */
     public JetStreamConsumers(Dispatchers dispatchers, long term, LongSupplier logNanos, JetStreamSink sink) {
         this.dispatchers = dispatchers;
+        this.isolation = dispatchers.isolation();
         this.term = term;
         this.logNanos = logNanos;
         this.sink = sink;
         deferred = new DeferredConsumers(
-                dispatchers, sink, (consumer, state) -> start(newConsumer(consumer, state, false)));
+                dispatchers,
+                sink,
+                (consumer, state) -> join(consumer, state, () -> start(newConsumer(consumer, state, false))));
     }
 
     // Effects of applied entries
@@ -89,6 +99,47 @@ public final class JetStreamConsumers {
 
     /** @param isCreated whether the consumer is new, and not only new to this leader. If its name is in use, it results from a reset or a conversion */
     public void onMember(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
+        Long named = of(state.account(), state.stream()).get(state.record().getName());
+        boolean isSuccessor = named != null && named != state.id();
+        if (find(named) == null && isSuccessor) {
+            onMemberLeft(
+                    requireNonNull(named),
+                    true); // a successor begins with the state of the log, so it ends a suspension
+        }
+        join(consumer, state, () -> put(consumer, state, isCreated));
+        JetStreamConsumer orphan = isSuccessor ? byId.remove(named) : null;
+        if (orphan != null) { // its successor has failed before replacing it
+            isolation.leave(orphan.member().id(), orphan::close);
+        }
+    }
+
+    private void join(ConsumerState consumer, JetStreamMemberState state, Runnable work) {
+        if (!isolation.join(consumer, List.of(state.id()), work)) {
+            register(consumer.channelId(), state);
+            suspended.put(state.id(), new Suspended(consumer.channelId(), state.withoutPending()));
+        }
+    }
+
+    /** See {@link ConsumerIsolation.Listener#release}. */
+    public void release(long member) {
+        JetStreamConsumer demand = byId.remove(member);
+        try {
+            if (demand != null) {
+                suspended.putIfAbsent(member, new Suspended(demand.member().channelId(), demand.state()));
+                demand.onSuspended();
+            }
+        } finally {
+            sink.cancel(member);
+        }
+    }
+
+    /** The reply to acks after the report that should have had them. The report lacks a consumer that was suspended meanwhile. */
+    public ConsumerReply confirm(String account, ConsumerRequest acks, ConsumerReply reply) {
+        Long member = of(account, acks.getStream()).get(acks.getConsumer());
+        return member != null && isolation.isSuspended(member) ? NO_RESPONDERS : reply;
+    }
+
+    private void put(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
         JetStreamConsumer known = find(state.id());
         if (known != null) {
             known.configure(state);
@@ -134,7 +185,7 @@ public final class JetStreamConsumers {
     private void register(long channelId, JetStreamMemberState state) {
         NavigableMap<String, Long> ofStream = byChannel.computeIfAbsent(channelId, id -> new TreeMap<>());
         if (ofStream.isEmpty()) {
-            followers.put(channelId, new StreamChangeFanOut(sink, state.streamVersion()));
+            followers.put(channelId, new StreamChangeFanOut(sink, isolation, state.streamVersion()));
             byStream.put(new StreamName(state.account(), state.stream()), ofStream);
         }
         ofStream.put(state.record().getName(), state.id());
@@ -169,6 +220,14 @@ public final class JetStreamConsumers {
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
     public void onMemberLeft(long member, boolean isMoved) {
+        isolation.leave(member, () -> remove(member, isMoved));
+        Suspended gone = suspended.remove(member);
+        if (gone != null) {
+            unregister(gone.channelId, gone.state);
+        }
+    }
+
+    private void remove(long member, boolean isMoved) {
         DeferredConsumers.Deferred waiting = deferred.remove(member);
         if (waiting != null) {
             unregister(waiting.consumer().channelId(), waiting.member());
@@ -204,7 +263,13 @@ public final class JetStreamConsumers {
         deferred.onStreamChanged(change.channelId());
         List<MatchCursor> concerned = ofChannel.onChange(change);
         dispatchers.moveChannelBounds(change.channelId(), change.first(), change.last());
-        concerned.forEach(cursor -> cursor.member().dispatch());
+        concerned.forEach(cursor -> isolation.run(cursor.member().id(), cursor.member()::dispatch));
+    }
+
+    /** Empty unless the member has started. */
+    public String nameOf(long member) {
+        JetStreamConsumer demand = byId.get(member);
+        return demand == null ? "" : demand.state().record().getName();
     }
 
     /** Null if the member is gone. */
@@ -217,18 +282,12 @@ public final class JetStreamConsumers {
 
     /** Lets a member send its next messages. */
     public void serve(long member) {
-        JetStreamConsumer demand = byId.get(member);
-        if (demand != null) {
-            demand.serve();
-        }
+        withMember(member, JetStreamConsumer::serve);
     }
 
     /** @param deliveredUntil the last message that the closed buffer has delivered; 0 for none */
     public void onBufferEnded(long member, JetStreamSink.BufferHandle buffer, long deliveredUntil) {
-        JetStreamConsumer demand = byId.get(member);
-        if (demand != null) {
-            demand.onBufferEnded(buffer, deliveredUntil);
-        }
+        withMember(member, demand -> demand.onBufferEnded(buffer, deliveredUntil));
     }
 
     /**
@@ -237,23 +296,21 @@ public final class JetStreamConsumers {
      * @param hasStalled whether object storage has held the message up. The client may have given up its pull, so a timeout is no failure
      */
     public void restartAckWait(long member, long sequence, boolean hasStalled) {
-        JetStreamConsumer demand = byId.get(member);
-        if (demand != null) {
-            demand.restartAckWait(sequence, hasStalled);
-        }
+        withMember(member, demand -> demand.restartAckWait(sequence, hasStalled));
     }
 
     public void onTimer(long member) {
-        JetStreamConsumer demand = byId.get(member);
-        if (demand != null) {
-            demand.onTimer();
-        }
+        withMember(member, JetStreamConsumer::onTimer);
     }
 
     public void onSubscribersChanged(long member) {
+        withMember(member, JetStreamConsumer::onSubscribersChanged);
+    }
+
+    private void withMember(long member, Consumer<JetStreamConsumer> work) {
         JetStreamConsumer demand = byId.get(member);
         if (demand != null) {
-            demand.onSubscribersChanged();
+            isolation.run(member, () -> work.accept(demand));
         }
     }
 
@@ -266,12 +323,18 @@ public final class JetStreamConsumers {
      */
     public void onRequest(String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
         JetStreamConsumer demand = find(of(account, request.getStream()).get(request.getConsumer()));
+        if (demand == null || !isolation.run(demand.member().id(), () -> answer(demand, account, request, onReply))) {
+            onReply.accept(NO_RESPONDERS);
+        }
+    }
+
+    private void answer(
+            JetStreamConsumer demand, String account, ConsumerRequest request, Consumer<ConsumerReply> onReply) {
         boolean hasAcks = request.getAckedCount() > 0 || request.getAcksCount() > 0;
-        if (demand == null
-                || (hasAcks
-                        && !(demand.hasAcks()
-                                && !demand.hasFlowControlAcks()
-                                && demand.mayBeUsedBy(request.getRestrictedUser())))) {
+        if (hasAcks
+                && !(demand.hasAcks()
+                        && !demand.hasFlowControlAcks()
+                        && demand.mayBeUsedBy(request.getRestrictedUser()))) {
             onReply.accept(NO_RESPONDERS);
             return;
         } else if (request.hasPull()) {
@@ -299,37 +362,44 @@ public final class JetStreamConsumers {
 
     /** This node is about to pass its leadership on, after one more report. */
     public void onHandOver() {
-        byId.values().forEach(JetStreamConsumer::onHandOver);
+        byId.keySet().forEach(member -> withMember(member, JetStreamConsumer::onHandOver));
     }
 
     /** Ends all waiting pulls, because this node stops and no other has taken over. */
     public void onShutdown() {
-        byId.values().forEach(JetStreamConsumer::onShutdown);
+        byId.keySet().forEach(member -> withMember(member, JetStreamConsumer::onShutdown));
     }
 
     /** Answers a query for one consumer, or for a page of consumers. A stream that does not exist has no consumers. */
     public void query(String account, Query query, Consumer<QueryReply> onReply) {
         NavigableMap<String, Long> ofStream = of(account, query.getStream());
-        if (query.hasConsumerInfo()) {
-            JetStreamConsumer demand = find(ofStream.get(query.getConsumerInfo().getName()));
-            String unpinned = query.getConsumerInfo().getUnpinGroup();
-            if (demand == null) {
-                onReply.accept(QueryReply.newBuilder()
-                        .setError(JetStreamError.CONSUMER_NOT_FOUND.toProto())
-                        .build());
-            } else if (!unpinned.isEmpty() && !demand.tryUnpin(unpinned)) {
-                onReply.accept(QueryReply.newBuilder()
-                        .setError(JetStreamError.UNKNOWN_PRIORITY_GROUP.toProto())
-                        .build());
-            } else {
-                long sequence = query.getConsumerInfo().getSequence();
-                QueryReply.Builder reply =
-                        QueryReply.newBuilder().setSettled(sequence > 0 && demand.isSettled(sequence));
-                collect(List.of(demand), query.getConsumerInfo().getAsCreated(), reply, onReply);
-            }
+        if (!query.hasConsumerInfo()) {
+            list(ofStream, query.getConsumers(), onReply);
             return;
         }
-        list(ofStream, query.getConsumers(), onReply);
+        Long member = ofStream.get(query.getConsumerInfo().getName());
+        JetStreamConsumer demand = find(member);
+        if (demand == null
+                || !isolation.run(demand.member().id(), () -> describe(demand, query.getConsumerInfo(), onReply))) {
+            onReply.accept(
+                    failure(member == null ? JetStreamError.CONSUMER_NOT_FOUND : JetStreamError.CONSUMER_SUSPENDED));
+        }
+    }
+
+    private static void describe(JetStreamConsumer demand, ConsumerQuery query, Consumer<QueryReply> onReply) {
+        if (!query.getUnpinGroup().isEmpty() && !demand.tryUnpin(query.getUnpinGroup())) {
+            onReply.accept(failure(JetStreamError.UNKNOWN_PRIORITY_GROUP));
+            return;
+        }
+        QueryReply.Builder reply =
+                QueryReply.newBuilder().setSettled(query.getSequence() > 0 && demand.isSettled(query.getSequence()));
+        demand.query(
+                query.getAsCreated(),
+                info -> onReply.accept(reply.addConsumers(info).build()));
+    }
+
+    private static QueryReply failure(JetStreamError error) {
+        return QueryReply.newBuilder().setError(error.toProto()).build();
     }
 
     private void list(NavigableMap<String, Long> ofStream, ListQuery list, Consumer<QueryReply> onReply) {
@@ -337,7 +407,7 @@ public final class JetStreamConsumers {
                 ? 0
                 : ofStream.values().stream().filter(unlisted::contains).count();
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(ofStream.size() - hidden);
-        List<JetStreamConsumer> page = new ArrayList<>();
+        List<JetStreamMemberState> page = new ArrayList<>();
         long bytes = 0;
         int ranges = 0;
         Iterator<Map.Entry<String, Long>> rest = ofStream.entrySet().stream()
@@ -354,52 +424,70 @@ public final class JetStreamConsumers {
                 bytes += observe(next.getValue(), reply);
             } else {
                 ranges += deferred.restoreMember(next.getValue());
-                JetStreamConsumer demand = requireNonNull(byId.get(next.getValue()));
-                page.add(demand);
-                bytes += demand.state().config().getSerializedSize();
+                JetStreamConsumer demand = byId.get(next.getValue());
+                JetStreamMemberState state =
+                        demand == null ? requireNonNull(suspended.get(next.getValue())).state : demand.state();
+                page.add(state);
+                bytes += state.config().getSerializedSize();
             }
         }
         if (page.isEmpty()) {
             onReply.accept(reply.build());
         } else {
-            collect(page, false, reply, onReply);
+            collect(page, reply, onReply);
         }
     }
 
     /** Returns the size of the configuration that it has added. */
     private int observe(long member, QueryReply.Builder reply) {
         JetStreamConsumer demand = byId.get(member);
-        if (demand == null) {
+        Suspended failed = suspended.get(member);
+        if (failed != null) {
+            reply.addConsumers(withoutProgress(failed.state));
+            return failed.state.config().getSerializedSize();
+        } else if (demand == null) {
             reply.setDeferred(reply.getDeferred() + 1);
             return 0;
         }
-        reply.addConsumers(demand.observe());
+        isolation.run(member, () -> reply.addConsumers(demand.observe()));
         return demand.state().config().getSerializedSize();
     }
 
-    private static void collect(
-            List<JetStreamConsumer> page, boolean isAsCreated, QueryReply.Builder reply, Consumer<QueryReply> onReply) {
+    private void collect(List<JetStreamMemberState> page, QueryReply.Builder reply, Consumer<QueryReply> onReply) {
         TreeMap<String, ConsumerInfo> infos = new TreeMap<>();
-        for (JetStreamConsumer demand : page) {
-            demand.query(isAsCreated, info -> {
-                infos.put(info.getName(), info);
-                if (infos.size() == page.size()) {
-                    onReply.accept(reply.addAllConsumers(infos.values()).build());
-                }
-            });
+        Consumer<ConsumerInfo> onInfo = info -> {
+            if (infos.put(info.getName(), info) == null && infos.size() == page.size()) {
+                onReply.accept(reply.addAllConsumers(infos.values()).build());
+            }
+        };
+        for (JetStreamMemberState state : page) {
+            withMember(state.id(), demand -> demand.query(false, onInfo));
+            if (isolation.isSuspended(state.id())) {
+                onInfo.accept(withoutProgress(state));
+            }
         }
+    }
+
+    /** A suspended consumer must not fail the list of the others. */
+    private static ConsumerInfo withoutProgress(JetStreamMemberState state) {
+        return ConsumerInfo.newBuilder()
+                .setStream(state.stream())
+                .setName(state.record().getName())
+                .setCreatedNanos(state.record().getCreatedNanos())
+                .setConfig(state.config())
+                .build();
     }
 
     private NavigableMap<String, Long> of(String account, String stream) {
         return byStream.getOrDefault(new StreamName(account, stream), Collections.emptyNavigableMap());
     }
 
-    /** Restores the member if it is deferred. */
+    /** Restores the member if it is deferred. Null if it is suspended. */
     private @Nullable JetStreamConsumer find(@Nullable Long member) {
         if (member == null) {
             return null;
         }
         deferred.restoreMember(member);
-        return byId.get(member);
+        return isolation.isSuspended(member) ? null : byId.get(member);
     }
 }

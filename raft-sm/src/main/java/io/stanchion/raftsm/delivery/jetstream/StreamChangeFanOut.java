@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilterIndex;
+import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class StreamChangeFanOut {
     private static final Comparator<MatchCursor> SCANNING_FIRST = Comparator.comparing(cursor -> !cursor.isScanning());
 
     private final JetStreamSink sink;
+    private final ConsumerIsolation isolation;
 
     /** Numbered in the order in which they were added. The newest is preferred, so each cursor gets its turn. */
     private final Map<MatchCursor, Long> cursors = new LinkedHashMap<>();
@@ -52,7 +54,8 @@ final class StreamChangeFanOut {
     /** The first and the last sequence of one version of the stream. */
     record Bounds(long version, long first, long last) {}
 
-    StreamChangeFanOut(JetStreamSink sink, long version) {
+    StreamChangeFanOut(JetStreamSink sink, ConsumerIsolation isolation, long version) {
+        this.isolation = isolation;
         this.sink = sink;
         this.version = version;
         bounds = new Bounds(version, 0, 0);
@@ -93,17 +96,22 @@ final class StreamChangeFanOut {
         long bytes = matchingBytes(change.stored()) + matchingBytes(change.removed());
         int free = FREE_NANOS_PER_BYTE;
         for (MatchCursor cursor : byPriority) {
-            cursor.catchUp();
-            int nanosPerByte = cursor.nanosPerByte();
-            String account = cursor.member().owner().account();
-            long nanos = NANOS_PER_CURSOR + nanosPerByte * bytes;
-            boolean mayFollow = sink.tryFollow(account, SERVING_NANOS + (nanosPerByte <= free ? nanos : 0));
-            if (mayFollow && nanosPerByte <= free) {
-                free -= nanosPerByte;
-                cursor.onChange(change);
-            } else if (!mayFollow || !sink.tryMatch(account, nanos, () -> cursor.onChange(change))) {
+            try {
+                cursor.catchUp();
+                int nanosPerByte = cursor.nanosPerByte();
+                String account = cursor.member().owner().account();
+                long nanos = NANOS_PER_CURSOR + nanosPerByte * bytes;
+                boolean mayFollow = sink.tryFollow(account, SERVING_NANOS + (nanosPerByte <= free ? nanos : 0));
+                if (mayFollow && nanosPerByte <= free) {
+                    free -= nanosPerByte;
+                    cursor.onChange(change);
+                } else if (!mayFollow || !sink.tryMatch(account, nanos, () -> cursor.onChange(change))) {
+                    remove(cursor);
+                    cursor.onMissedChange();
+                }
+            } catch (RuntimeException e) {
                 remove(cursor);
-                cursor.onMissedChange();
+                isolation.suspend(cursor.member().id(), e);
             }
         }
         bounds = new Bounds(version, change.first(), change.last());

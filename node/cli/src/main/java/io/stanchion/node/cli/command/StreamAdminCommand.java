@@ -179,12 +179,21 @@ abstract class StreamAdminCommand extends BaseCommand {
             @Parameters(paramLabel = STREAM) String stream,
             @Option(names = "--all", description = "All messages.") boolean isAll,
             @Option(names = "--up-to", paramLabel = "SEQUENCE", description = "Messages up to this one.") long upTo,
+            @Option(
+                            names = "--subject",
+                            paramLabel = "PATTERN",
+                            defaultValue = "",
+                            description = "Only those with a matching subject.")
+                    String subject,
             @Mixin ConfirmationOptions confirmation) {
         if (isAll == (upTo > 0)) {
             throw usage("specify what to delete: --all or --up-to SEQUENCE");
         }
-        PurgeStreamRequest.Builder purge =
-                PurgeStreamRequest.newBuilder().setStream(stream).setAll(isAll).setUpTo(upTo);
+        PurgeStreamRequest.Builder purge = PurgeStreamRequest.newBuilder()
+                .setStream(stream)
+                .setAll(isAll)
+                .setUpTo(upTo)
+                .setSubject(subject);
         return adminClient().change(AdminRequest.newBuilder().setPurgeStream(purge), confirmation);
     }
 

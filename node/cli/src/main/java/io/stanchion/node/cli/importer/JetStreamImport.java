@@ -4,6 +4,7 @@ import io.stanchion.node.cli.importer.LiveImport.End;
 import io.stanchion.node.cli.importer.LiveImport.Listener;
 import io.stanchion.node.cli.importer.LiveImport.Result;
 import io.stanchion.node.oldstore.ImportBatcher;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.stream.DeleteStreamProto;
@@ -39,6 +40,7 @@ public final class JetStreamImport extends ImportRounds {
     private final Map<String, LiveStreamImporter> copies = new TreeMap<>();
     private final Deque<Map<String, SourceStream>> listings = new ArrayDeque<>();
     private final Set<String> reportedBusy = new TreeSet<>();
+    private final Set<String> reportedInternal = new TreeSet<>();
     private List<String> clients = List.of();
 
     /** The streams that this import or an earlier one may have staged. */
@@ -69,6 +71,9 @@ public final class JetStreamImport extends ImportRounds {
     public static List<Result> check(SourceJetStream server) throws IOException, InterruptedException {
         List<Result> results = new ArrayList<>();
         for (SourceStream stream : server.streams().values()) {
+            if (InternalStreams.contains(stream.name())) {
+                continue;
+            }
             String failure = "";
             try {
                 stream.config(JetStreamSettings.getDefaultInstance());
@@ -115,6 +120,14 @@ public final class JetStreamImport extends ImportRounds {
         boolean hadClients = !clients.isEmpty();
         clients = server.clients(); // first, so that the list has all that a client did before it left
         Map<String, SourceStream> listed = server.streams();
+        for (String name :
+                listed.keySet().stream().filter(InternalStreams::contains).toList()) {
+            listed.remove(name);
+            if (reportedInternal.add(name)) {
+                listener.onWarning(
+                        name + " is not imported, because this cluster keeps its own MQTT state under that name");
+            }
+        }
         for (String name :
                 known.stream().filter(each -> !listed.containsKey(each)).toList()) {
             if (!server.isDeleted(name)) {

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.RepublishSender;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
@@ -24,15 +25,12 @@ import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Republishes the messages that are stored while this node leads. Like all plain messages, they arrive at most once: apply never waits for
  * them. Thread-safe; those of an account are published in order, on the threads {@code jetstream-republish}.
  */
 final class Republisher implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Republisher.class);
 
     /** The heap that a waiting message takes besides its record. */
     private static final int OVERHEAD_BYTES = 128;
@@ -89,21 +87,26 @@ final class Republisher implements AutoCloseable {
     }
 
     private void publish(MessagesToRepublish stored, JetStreamService service) {
-        try {
-            RepublishSender republication = service.newRepublication(stored.config());
-            for (MessagesToRepublish.Message message : stored.messages()) {
+        RepublishSender republication = null;
+        for (MessagesToRepublish.Message message : stored.messages()) {
+            try {
+                republication = republication == null ? service.newRepublication(stored.config()) : republication;
                 if (!tryPublish(message, republication)) {
                     onDropped(stored, 1);
                 }
-            }
-        } catch (RuntimeException e) {
-            if (!CorruptDataException.reasonIn(e).isEmpty()) {
-                parts.onLeaderFault().accept("a message cannot be republished", e);
-            } else if (isLeading) {
-                log.warn(
-                        "messages of stream {} are not republished",
-                        stored.config().getName(),
-                        e);
+            } catch (RuntimeException e) {
+                if (!CorruptDataException.reasonIn(e).isEmpty()) {
+                    parts.onLeaderFault().accept("a message cannot be republished", e);
+                    return;
+                } else if (isLeading) {
+                    String stream = stored.account() + "/" + stored.config().getName();
+                    limitCounters
+                            .faults()
+                            .record(
+                                    Unit.COPY,
+                                    "message " + message.sequence() + " of stream " + stream + " is not republished",
+                                    e);
+                }
             }
         }
     }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.IsolatedFaults;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.storage.CorruptDataException;
@@ -31,15 +33,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies messages to mirrors, to streams with sources and from schedules while this node leads. It keeps no position: each step is planned from the applied
  * state, and a stream has one step at a time in the log. Accounts take turns. Thread-safe; the steps run on the thread {@code jetstream-copy}.
  */
 final class StreamCopier implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(StreamCopier.class);
 
     /** The steps in the log. They limit the memory, and an account whose steps are throttled cannot take all. */
     private static final ConcurrencyLimits OPEN_STEPS = new ConcurrencyLimits(16, 8, 8);
@@ -54,6 +53,7 @@ final class StreamCopier implements AutoCloseable {
     private static final long POLL_MILLIS_MIN = 10;
 
     private final JetStreamParts parts;
+    private final IsolatedFaults faults;
     private final RemoteOriginReaders remote;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, Threads.numberedDaemons("jetstream-copy"), new ThreadPoolExecutor.DiscardPolicy());
@@ -72,6 +72,7 @@ final class StreamCopier implements AutoCloseable {
 
     StreamCopier(JetStreamParts parts, String domain, MemoryPlan memory) {
         this.parts = parts;
+        faults = memory.limitCounters().faults();
         remote = new RemoteOriginReaders(parts.accounts(), domain, memory, this::onDue);
     }
 
@@ -176,9 +177,10 @@ final class StreamCopier implements AutoCloseable {
                 if (!CorruptDataException.reasonIn(e).isEmpty()) {
                     parts.onLeaderFault().accept("a stream cannot be copied", e);
                 } else if (isLeading) {
-                    log.warn(
-                            "a step of a mirror, a source or a schedule has failed and is repeated, stream ID {}",
-                            id,
+                    faults.record(
+                            Unit.COPY,
+                            "a step of a mirror, a source or a schedule has failed and is repeated account=" + account
+                                    + " stream_id=" + id,
                             e);
                 }
                 continueIn(RETRY_MILLIS_MAX);
