@@ -13,7 +13,7 @@ metadata:
 spec:
   replicas: {{ include "stan.replicas" . }}
   serviceName: {{ include "stan.nodes" . }}
-  # The first start of a cluster waits for a majority, so the pods must not wait for each other. Updates still go pod by pod.
+  # The first start of a cluster waits for all nodes, so the pods must not wait for each other. Updates still go pod by pod.
   podManagementPolicy: Parallel
   {{- if $hasIdleStandbys }}
   # A standby is not ready, so that the service sends it no clients. A rolling update would wait for it for ever.

@@ -150,7 +150,7 @@ public final class StanchionBuilder {
     }
 
     /**
-     * Starts a node in the background. Use this for the members of a cluster, because none is ready before a majority runs. {@link
+     * Starts a node in the background. Use this for the members of a cluster, because each waits for the others. {@link
      * Stanchion#awaitReady} reports a failed start. The caller must close the node in any case.
      *
      * @throws IllegalArgumentException if the configuration is invalid; the message has one line for each error

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * Notices that too many members have lost their data for any election, and lets an operator rebuild the cluster from this node. That is not
  * automatic: this node may lack the last acknowledged entries, and the other disks may only be unmounted. Thread-safe.
  *
- * <p>A silent member never counts as empty. So the members that are left out are no majority, and cannot continue as a second cluster.
+ * <p>A silent member never counts as empty. So the members that are left out are no majority, and cannot continue as a second cluster. Nor can
+ * two members be rebuilt: all must answer, and only the best log qualifies, or among equal ones that of the lowest node ID.
  */
 public final class ClusterRebuilder {
     private static final Logger log = LoggerFactory.getLogger(ClusterRebuilder.class);
@@ -69,7 +70,8 @@ public final class ClusterRebuilder {
 
     private void updateAdvice() {
         try {
-            String found = "no leader can be elected, because the data of " + String.join(", ", requireLostMajority())
+            String found = "no leader can be elected, because the data of "
+                    + String.join(", ", requireLostMajority().empty())
                     + " is gone; if it is gone for good, run \"stanchion cluster rebuild " + data.nodeId()
                     + "\" on the machine of node " + data.nodeId() + ", which has data";
             if (!found.equals(advice)) {
@@ -87,13 +89,20 @@ public final class ClusterRebuilder {
      * @throws IOException if the cluster need not be rebuilt, or not from this node
      */
     void rebuild() throws IOException {
-        requireLostMajority();
+        List<String> silent = requireLostMajority().silent();
+        if (!silent.isEmpty()) {
+            throw new IOException(
+                    "no answer from " + String.join(", ", silent)
+                            + ", which may have later entries; start all nodes, those that have lost their disks with empty directories");
+        }
         new ForcedConfiguration(data).request();
         isRestartDue.set(true);
     }
 
-    /** Returns the members without data. */
-    private List<String> requireLostMajority() throws IOException {
+    /** The node IDs of the members without data, and of those that have not said what they have. */
+    private record Losses(List<String> empty, List<String> silent) {}
+
+    private Losses requireLostMajority() throws IOException {
         LogReport own = raft.logReport();
         if (raft.knowsLeader()) {
             throw new IOException("node " + raft.leader() + " leads the cluster; nothing was changed");
@@ -105,32 +114,46 @@ public final class ClusterRebuilder {
         }
         List<GroupMember> members = raft.isStarted() ? raft.members() : data.members();
         List<String> empty = new ArrayList<>();
+        List<String> silent = new ArrayList<>();
+        String best = data.nodeId();
+        LogPosition bestEnd = LogReports.positionOf(own.getEnd());
         for (GroupMember member : members) {
-            if (!member.nodeId().equals(data.nodeId()) && isEmpty(member, LogReports.positionOf(own.getEnd()))) {
-                empty.add(member.nodeId());
+            String other = member.nodeId();
+            if (other.equals(data.nodeId())) {
+                continue;
+            }
+            PeerStateReply reply = ask(other);
+            if (!reply.getLog().hasEnd()) {
+                (isDiscoveredEmpty.test(member) ? empty : silent).add(other);
+                continue;
+            }
+            boolean isUsable = reply.getLog().getState() != LogReport.State.UNUSABLE;
+            if (!isUsable && reply.getQuarantineReason().isEmpty()) {
+                empty.add(other);
+            }
+            LogPosition end = LogReports.positionOf(reply.getLog().getEnd());
+            if (bestEnd.isBefore(end) || (isUsable && end.equals(bestEnd) && other.compareTo(best) < 0)) {
+                best = other;
+                bestEnd = end;
             }
         }
         if (empty.isEmpty() || members.size() - empty.size() > members.size() / 2) {
             throw new IOException("only " + empty.size() + " of " + members.size()
                     + " members run without data, so the others may still"
                     + " elect a leader; start all nodes, those that have lost their disks with empty directories");
+        } else if (!best.equals(data.nodeId())) {
+            throw new IOException("node " + best + " has at least the entries of node " + data.nodeId()
+                    + "; rebuild from that node, or start it with an empty directory to give up its data");
         }
-        return empty;
+        return new Losses(empty, silent);
     }
 
-    /** @throws IOException if the member has had more than this node */
-    private boolean isEmpty(GroupMember member, LogPosition ownEnd) throws IOException {
-        PeerStateReply reply;
+    /** A node that does not answer has an empty report, like one that still reads its log. */
+    private PeerStateReply ask(String nodeId) {
         try {
-            reply = peers.peerState(member.nodeId(), data.directoryId());
+            return peers.peerState(nodeId, data.directoryId());
         } catch (IOException silent) {
-            return isDiscoveredEmpty.test(member);
+            return PeerStateReply.getDefaultInstance();
         }
-        if (ownEnd.isBefore(LogReports.positionOf(reply.getLog().getEnd()))) {
-            throw new IOException("node " + member.nodeId() + " has later entries than node " + data.nodeId()
-                    + "; rebuild from that node, or start it with an empty directory to give them up");
-        }
-        return reply.getLog().getState() == LogReport.State.UNUSABLE
-                && reply.getQuarantineReason().isEmpty();
     }
 }

@@ -387,7 +387,8 @@ public final class VoterAdmission {
         boolean isUnknownToCluster = false;
         long began = System.nanoTime();
         while (!stopped.getAsBoolean()) {
-            for (String other : List.copyOf(absent)) {
+            // All of them in each round: a node that was empty may have got its disk back, or have founded the cluster.
+            for (String other : others.inFile()) {
                 PeerStateReply reply = peerProbe.ask(other);
                 if (reply == null) {
                     continue;

@@ -197,7 +197,21 @@ class VoterAdmissionTest extends MembershipFixture {
         others.node("e").isUp = false;
         assertThat(membership("b", "c", "d", "e").mayVote()).isTrue();
         assertThat(data.stage()).isEqualTo(DataDirectory.Stage.NEW);
-        assertThat(others.calls.stream().filter("state b"::equals)).hasSize(1);
+        assertThat(others.calls.stream().filter("state b"::equals)).hasSize(3);
+    }
+
+    @Test
+    void shouldNotVoteIfANodeThatWasEmptyGetsItsDiskBackDuringTheWait() throws Exception {
+        others.node("c").upAfter = 1;
+        others.onCall = () -> {
+            if (others.calls.contains("state c")) {
+                others.node("b").metDirectoryId = "an earlier life";
+                others.node("b").leader = "b";
+            }
+        };
+
+        assertThat(membership("b", "c").mayVote()).isFalse();
+        assertThat(data.stage()).isEqualTo(DataDirectory.Stage.REJOINING);
     }
 
     @Test

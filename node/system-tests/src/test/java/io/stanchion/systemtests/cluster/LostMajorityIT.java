@@ -9,6 +9,7 @@ import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
@@ -30,7 +31,7 @@ class LostMajorityIT extends AutoConfigurationTestBase {
         awaitReady(a, b, c);
         publish(a);
         awaitMessages(1, c);
-        assertThat(rebuildFromC()).contains("leads the cluster");
+        assertThat(rebuildFrom(c)).contains("leads the cluster");
         stopAll();
         a.loseDisk();
         b.loseDisk();
@@ -39,17 +40,48 @@ class LostMajorityIT extends AutoConfigurationTestBase {
         awaitState("-cluster_bootstrap_without " + nameOfC(listing), a, b);
         b.kill();
         start(listing, "", c);
-        await().until(this::rebuildFromC, reply -> reply.contains("only 1 of 3 members run without data"));
+        await().until(() -> rebuildFrom(c), reply -> reply.contains("only 1 of 3 members run without data"));
         start(listing, "", b);
         awaitState("\"stanchion cluster rebuild " + c.id() + "\"", a, b, c);
 
-        assertThat(rebuildFromC()).contains("restarts as the only member");
+        assertThat(rebuildFrom(c)).contains("restarts as the only member");
         awaitReady(a, b, c);
         c.kill();
         publish(a);
         start(listing, "", c);
         awaitReady(c);
         awaitMessages(2, a, b, c);
+    }
+
+    @Test
+    void shouldRebuildFromOnlyOneOfTwoNodesWithTheSameEntries() throws Exception {
+        Node d = new Node();
+        Node e = new Node();
+        start(Listing.PEERS, "", a, b, c, d, e);
+        awaitReady(a, b, c, d, e);
+        publish(a);
+        awaitMessages(1, d, e);
+        e.kill(); // first, so that its log is not longer
+        stopAll();
+        a.loseDisk();
+        b.loseDisk();
+        c.loseDisk();
+
+        start(Listing.PEERS, "", a, b, c, e);
+        awaitState("stanchion cluster rebuild", e);
+        assertThat(rebuildFrom(e)).contains("no answer from " + d.id());
+        start(Listing.PEERS, "", d);
+        awaitState("stanchion cluster rebuild " + d.id(), a, d);
+        await().until(() -> rebuildFrom(e), reply -> reply.contains("rebuild from that node"));
+        await().until(() -> rebuildFrom(d), reply -> reply.contains("restarts as the only member"));
+
+        awaitReady(a, b, c, d);
+        await().until(() -> e.failure, failure -> failure.contains("removed"));
+        e.kill();
+        e.loseDisk();
+        start(Listing.PEERS, "", e);
+        awaitReady(e);
+        awaitMessages(1, a, b, c, d, e);
     }
 
     @ParameterizedTest
@@ -85,12 +117,12 @@ class LostMajorityIT extends AutoConfigurationTestBase {
         }
     }
 
-    private String rebuildFromC() {
+    private static String rebuildFrom(Node node) {
         StringWriter out = new StringWriter();
         new CommandLine(new ClusterCommand())
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
-                .execute("--peer", c.address(), "-c", c.file().toString(), "rebuild", c.id());
+                .execute("--peer", node.address(), "-c", node.file().toString(), "rebuild", node.id());
         return out.toString();
     }
 }

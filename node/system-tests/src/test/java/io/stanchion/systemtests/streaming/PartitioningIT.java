@@ -207,8 +207,9 @@ class PartitioningIT extends PartitionTestBase {
 
     @Test
     void shouldNotJoinAnotherPartitionThatHasTheSameSecret() throws Exception {
+        String silent = "[\"127.0.0.1:" + LoopbackPorts.free(1) + "\"]";
         String founder = "cluster { bootstrap: true, bootstrap_expect: 1, secret: \"known to both partitions\","
-                + " seeds: [\"127.0.0.1:" + LoopbackPorts.free(1) + "\"] }";
+                + " seeds: " + silent + ", bootstrap_without: " + silent + " }";
         TestNode first =
                 network.start(1, network.settings("a"), founder).nodes().get(0);
         TestNode second =
