@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.proto.FieldBounds;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;

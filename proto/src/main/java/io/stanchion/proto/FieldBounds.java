@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.command;
+package io.stanchion.proto;
 
 import static java.util.Map.entry;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The check reads the serialized form and skips the values, so it needs neither reflection nor a copy.
  */
-final class FieldBounds {
+public final class FieldBounds {
     /** For each string that is not {@link #LISTED}. A name of NATS Streaming may have 1024 characters of three bytes, after its account. */
     static final int STRING_BYTES_MAX = 4 << 10;
 
@@ -121,9 +121,9 @@ final class FieldBounds {
 
     private static final Map<Descriptor, FieldBounds> BY_TYPE = new HashMap<>();
 
-    static final FieldBounds ENTRY = of(Batch.getDescriptor());
-    static final FieldBounds COMMAND = of(CommandProto.getDescriptor());
-    static final FieldBounds REPLY = of(ReplyProto.getDescriptor());
+    public static final FieldBounds ENTRY = of(Batch.getDescriptor());
+    public static final FieldBounds COMMAND = of(CommandProto.getDescriptor());
+    public static final FieldBounds REPLY = of(ReplyProto.getDescriptor());
 
     /** By field number. */
     private final @Nullable Field[] fields;
@@ -170,7 +170,7 @@ final class FieldBounds {
      *
      * @param message can be parsed as this type
      */
-    String check(ByteString message) {
+    public String check(ByteString message) {
         try {
             return check(message.newCodedInput());
         } catch (IOException e) {

@@ -1,4 +1,4 @@
-package io.stanchion.raftsm.command;
+package io.stanchion.proto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
