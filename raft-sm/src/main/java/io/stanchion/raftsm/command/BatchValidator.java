@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.command;
 
-import io.stanchion.proto.FieldBounds;
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.FieldBounds;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;

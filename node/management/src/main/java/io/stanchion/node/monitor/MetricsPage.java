@@ -58,18 +58,7 @@ final class MetricsPage {
         gauge("stanchion_raft_entries_behind", "Committed entries not applied here", node::entriesBehind);
         comparison(node);
         gauge("stanchion_raft_parked_bytes", "Work of this node's clients not in the log yet", node::bufferedBytes);
-        gauge(
-                "stanchion_clock_offset_seconds",
-                "How far this node's clock is ahead of the majority",
-                () -> node.clock().nodeOffsetNanos() / 1e9);
-        gauge(
-                "stanchion_log_clock_offset_seconds",
-                "How far the log's clock is ahead of the majority; 0 on a follower",
-                () -> node.clock().logOffsetNanos() / 1e9);
-        gauge(
-                "stanchion_clock_warning",
-                "1 if /healthz warns of a wrong clock",
-                () -> node.clock().warning().isEmpty() ? 0 : 1);
+        clocks(node);
         gauge("stanchion_disk_free_bytes", "Free bytes on the disk of the data directory", node::diskFreeBytes);
         gauge("stanchion_disk_free_min_bytes", "How much should be free there", node::diskFreeMinBytes);
         gauge("stanchion_disk_short", "1 if less is free than that", () -> node.isDiskShort() ? 1 : 0);
@@ -102,6 +91,21 @@ final class MetricsPage {
         gauge("stanchion_peers_connected", "Of these, the nodes connected in both directions", node::connectedPeers);
         sql("stanchion_sql_up", "1 if this leader can write its SQL database", sql -> sql.isUp() ? 1 : 0);
         sql("stanchion_sql_lag_seconds", "For how long that database has been behind", SqlStatus::lagSeconds);
+    }
+
+    private void clocks(NodeView node) {
+        gauge(
+                "stanchion_clock_offset_seconds",
+                "How far this node's clock is ahead of the majority",
+                () -> node.clock().nodeOffsetNanos() / 1e9);
+        gauge(
+                "stanchion_log_clock_offset_seconds",
+                "How far the log's clock is ahead of the majority; 0 on a follower",
+                () -> node.clock().logOffsetNanos() / 1e9);
+        gauge(
+                "stanchion_clock_warning",
+                "1 if /healthz warns of a wrong clock",
+                () -> node.clock().warning().isEmpty() ? 0 : 1);
     }
 
     private void process() {
