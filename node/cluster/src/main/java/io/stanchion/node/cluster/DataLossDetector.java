@@ -215,7 +215,7 @@ final class DataLossDetector {
         VoteFloor floor = voteFloor(logRange);
         if (floor.obstacle().isEmpty()) {
             data.log().skipToTerm(floor.term());
-        } else if (isForced) {
+        } else if (isForced && !floor.isBelowDamaged()) {
             log.warn(
                     "an operator lets this node vote without waiting for {}; acknowledged messages may be lost",
                     floor.obstacle());
@@ -249,6 +249,8 @@ final class DataLossDetector {
                 + data.marks().doubt().reason();
         if (isInDoubt() && !isForced && hasEvidenceOfDamage(floor)) {
             return "waiting for " + unproven + "; if the missing data is gone for good, see \"stanchion help recover\"";
+        } else if (isForced && floor.isBelowDamaged()) {
+            return "another waiting node has a longer log; run \"stanchion recover vote\" for all waiting nodes";
         } else if (missing() <= 0) {
             return "waiting up to " + timeout.toSeconds() + " s for " + unproven;
         }

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
  * @param term the highest term in the answers
  * @param absent the voters that have not answered, and may have the only copy of an entry; empty if a leader has answered
  * @param committed the last entry that a voter without a usable log knows to be committed
+ * @param damaged the best end among the voters that wait because of damage
  */
-record VoteFloor(LogPosition position, long term, Set<String> absent, LogPosition committed) {
+record VoteFloor(LogPosition position, long term, Set<String> absent, LogPosition committed, LogPosition damaged) {
     private static final long TERM_GAP = 1_000;
 
     /**
@@ -37,7 +38,7 @@ record VoteFloor(LogPosition position, long term, Set<String> absent, LogPositio
                     .getLog();
             LogPosition end = report.hasEnd() ? LogReports.positionOf(report.getEnd()) : LogPosition.NONE;
             if (report.getState() == LogReport.State.LEADING && report.getTerm() >= ownTerm) {
-                return new VoteFloor(end, report.getTerm(), Set.of(), LogPosition.NONE);
+                return new VoteFloor(end, report.getTerm(), Set.of(), LogPosition.NONE, LogPosition.NONE);
             }
             term = Math.max(term, report.getTerm());
             switch (report.getState()) {
@@ -48,7 +49,12 @@ record VoteFloor(LogPosition position, long term, Set<String> absent, LogPositio
             }
         }
         // A damaged node is no candidate while a voter is absent, so nobody could reach its position.
-        return new VoteFloor(absent.isEmpty() ? best.max(bestDamaged) : best, term, absent, committed);
+        return new VoteFloor(absent.isEmpty() ? best.max(bestDamaged) : best, term, absent, committed, bestDamaged);
+    }
+
+    /** Whether a voter that waits because of damage has more than all logs that could be elected. */
+    boolean isBelowDamaged() {
+        return position.isBefore(damaged);
     }
 
     /** Whether a committed entry is known to be missing from all logs that could be elected. */

@@ -264,7 +264,7 @@ public final class VoterAdmission {
 
     private void rebuildIfRequested() throws IOException {
         ForcedConfiguration forced = new ForcedConfiguration(data);
-        if (forced.isRequested()) {
+        if (forced.takeRequest()) {
             log.warn("rebuilding the cluster: this node is its only member until the others have joined");
             RaftLogStartupCheck.LogRange logRange = data.log().inspect();
             forced.append(localMember(), logRange, VoteFloor.unusedTerm(logRange.term()));

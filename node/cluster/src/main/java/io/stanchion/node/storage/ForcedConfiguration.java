@@ -8,15 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
 /**
  * Makes a node the only member of its cluster without a majority, by appending a configuration entry to its log before Ratis starts. The
- * request is a file beside the log, so it ends with that log, and the next start repeats an interrupted attempt.
+ * request is a file beside the log, so it ends with that log. It holds only within the process that has checked the other members: by a later
+ * start, their disks may be back.
  */
 public final class ForcedConfiguration {
     private static final String REQUEST = "rebuild";
+    private static final String THIS_PROCESS = UUID.randomUUID().toString();
 
     private final DataDirectory data;
 
@@ -24,14 +27,22 @@ public final class ForcedConfiguration {
         this.data = data;
     }
 
-    /** Takes effect at the next start. Any thread. */
+    /** Takes effect at the next start in this process. Any thread. */
     public void request() throws IOException {
-        AtomicFileWriter.replace(RaftLogStartupCheck.requireCurrent(data.root()).resolve(REQUEST), "");
+        AtomicFileWriter.replace(RaftLogStartupCheck.requireCurrent(data.root()).resolve(REQUEST), THIS_PROCESS);
     }
 
-    public boolean isRequested() throws IOException {
-        Optional<Path> directory = RaftLogStartupCheck.current(data.raft());
-        return directory.isPresent() && Files.exists(directory.get().resolve(REQUEST));
+    /** Returns whether this process has made a request, and deletes any request. */
+    public boolean takeRequest() throws IOException {
+        Optional<Path> file = RaftLogStartupCheck.current(data.raft())
+                .map(directory -> directory.resolve(REQUEST))
+                .filter(Files::exists);
+        if (file.isEmpty()) {
+            return false;
+        }
+        String process = Files.readString(file.get());
+        Files.delete(file.get());
+        return process.equals(THIS_PROCESS);
     }
 
     /**
@@ -58,8 +69,6 @@ public final class ForcedConfiguration {
         LogSegmentFile last = open.isEmpty() ? LogSegmentFile.createOpen(directory, entry.getIndex()) : open.get(0);
         last.append(entry);
         new RaftConfigurationFile(directory).write(entry);
-        FileOperations.syncDirectory(directory);
-        Files.delete(directory.resolve(REQUEST));
         FileOperations.syncDirectory(directory);
     }
 }

@@ -13,6 +13,7 @@ import io.stanchion.proto.peer.LogReport;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +65,35 @@ class LogInDoubtTest extends MembershipFixture {
 
         assertThat(membership.mayVote()).isTrue();
         assertThat(others.calls).containsExactly("ask b");
+    }
+
+    @Test
+    void shouldNotGiveUpTheLongerLogOfAnotherDamagedVoterWhenItsVoteIsForced() throws Exception {
+        startWith("a", "b", "c");
+        restartAfter(LogFiles::spoilMarks);
+        reportLog("b", 12);
+        others.node("c").isUp = false;
+        others.node("b").log = others.node("b").log.toBuilder()
+                .setState(LogReport.State.DAMAGED)
+                .build();
+        RaftLogDirectory.forceVote(directory);
+        assertThatThrownBy(membership("b", "c")::mayVote).isInstanceOf(InterruptedException.class);
+
+        reportLog("b", 12);
+
+        assertThat(membership("b", "c").mayVote()).isTrue();
+        assertThat(data.marks().mayElect(new LogPosition(1, 11))).isFalse();
+    }
+
+    @Test
+    void shouldNotRebuildTheClusterAtTheRequestOfAnEarlierProcess() throws Exception {
+        startWith("a", "b");
+        reportLog("b", 9);
+        Files.writeString(data.raft().resolve("group/current/rebuild"), "an earlier process");
+
+        membership("b").mayVote();
+
+        assertThat(data.members()).hasSize(2);
     }
 
     @Test
