@@ -13,7 +13,10 @@ import org.slf4j.LoggerFactory;
  * and logged, and shows in the health of the node. Thread-safe.
  */
 public final class IsolatedFaults {
-    private static final long WARNING_MINUTES = 10;
+    /** Begins the log message of each error. */
+public static final String LOG_PREFIX = "internal error: ";
+
+private static final long WARNING_MINUTES = 10;
     private static final long STACK_TRACE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier nanoTime;
@@ -53,7 +56,7 @@ public final class IsolatedFaults {
         long now = nanoTime.getAsLong();
         counts.merge(unit, 1L, Long::sum);
         latest = new Latest(unit, now);
-        errors.write("internal error: {} unit=" + unit.label() + " cause={}", outcome, cause.toString());
+        errors.write(LOG_PREFIX + "{} unit=" + unit.label() + " cause={}", outcome, cause.toString());
         Long traced = stackTraceNanos.get(unit);
         if (traced == null || now - traced >= STACK_TRACE_INTERVAL_NANOS) {
             stackTraceNanos.put(unit, now);

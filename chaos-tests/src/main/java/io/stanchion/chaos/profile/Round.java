@@ -120,8 +120,17 @@ final class Round {
                 }
             }
             List<NodeStore> stores = findings.isEmpty() ? tryReadStores(cluster) : List.of();
+            reportInternalErrors(cluster);
             mqtt.violations().forEach(what -> findings.add(new Finding("mqtt", what, List.of())));
             return stores;
+        }
+    }
+
+    private void reportInternalErrors(ProcessCluster cluster) throws IOException {
+        for (NodeProcess node : cluster.nodes()) {
+            if (Files.exists(node.logFile())) {
+                RoundFailure.internalErrorIn(node.id(), node.logFile()).ifPresent(findings::add);
+            }
         }
     }
 

@@ -1,5 +1,12 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.limit.IsolatedFaults;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.NodeException;
@@ -52,4 +59,13 @@ final class RoundFailure {
         String name = e instanceof NodeException ? NODE : e instanceof FaultException ? FAULT : CLUSTER;
         return new Finding(name, String.valueOf(e.getMessage()), List.of());
     }
+
+    /** A node survives an internal error, and the next election may hide its effect. Unlike the metrics, the log outlasts restarts. */
+static Optional<Finding> internalErrorIn(String node, Path log) throws IOException {
+// A killed node can leave half a character, which a decoder of UTF-8 would refuse.
+try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+return lines.filter(line -> line.contains(IsolatedFaults.LOG_PREFIX)).findFirst()
+.map(line -> new Finding(NODE, "node " + node + " has logged: " + line, List.of()));
+}
+}
 }

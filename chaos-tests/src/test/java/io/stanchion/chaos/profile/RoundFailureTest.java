@@ -1,5 +1,11 @@
 package io.stanchion.chaos.profile;
 
+import io.stanchion.chaos.checker.Finding;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -45,7 +51,17 @@ class RoundFailureTest {
                 .isInstanceOf(InterruptedException.class);
     }
 
-    private static String checkerOf(RoundFailure.FaultInjection faultInjection) {
+    @Test
+void shouldReportAnInternalErrorThatANodeHasSurvived(@TempDir Path directory) throws IOException {
+Path log = Files.write(directory.resolve("node-a.log"), new byte[] {(byte) 0xc3, '\n'});
+assertThat(RoundFailure.internalErrorIn("a", log)).isEmpty();
+
+Files.writeString(log, "[ERR] internal error: x\n[INF] Server is ready\n", StandardOpenOption.APPEND);
+
+assertThat(RoundFailure.internalErrorIn("a", log)).contains(new Finding("node", "node a has logged: [ERR] internal error: x", List.of()));
+}
+
+private static String checkerOf(RoundFailure.FaultInjection faultInjection) {
         return RoundFailure.finding(catchThrowableOfType(
                         ClusterException.class, () -> RoundFailure.injectFault("kill-leader", faultInjection)))
                 .checker();

@@ -1,5 +1,6 @@
 package io.stanchion.node.calls;
 
+import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.TimeBudget;
@@ -154,7 +155,8 @@ final class LeaderQueryScheduler implements AutoCloseable {
                     new Read(call, offloadedReads).submit();
                 }
             } catch (RuntimeException e) {
-                if (!isClosed) {
+                // Corrupt data is no bug, and the reader has reported it.
+if (!isClosed && CorruptDataException.reasonIn(e).isEmpty()) {
                     context.limitCounters()
                             .faults()
                             .record(

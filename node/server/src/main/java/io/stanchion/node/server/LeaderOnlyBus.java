@@ -40,14 +40,13 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
             }
         }
 
-        /** Requests are admitted one by one. */
         @Override
         public void onFault() {
             subscriber.onFault();
         }
 
-        @Override
-        public boolean takesPlainPages() {
+        /** Requests are admitted one by one. */
+@Override public boolean takesPlainPages() {
             return false;
         }
 
