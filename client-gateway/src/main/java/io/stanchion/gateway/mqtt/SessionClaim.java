@@ -114,7 +114,7 @@ public final class SessionClaim {
      * a user without that right gets a separate session.
      */
     private StoredSession choose(StoredSession shared, StoredSession separate) {
-        if (separate.exists()) {
+        if (separate.exists() || !mayUseClientId()) {
             return separate;
         } else if (!shared.exists() || mayTakeOver()) {
             return shared;
@@ -124,14 +124,20 @@ public final class SessionClaim {
         return separate;
     }
 
-    /** The same rule as for the durables of NATS Streaming. */
+    /** A user whose {@code client_ids} exclude the ID must not prepare a session that the rightful device would take over. */
+private boolean mayUseClientId() {
+ChannelPermissions channels = context.client.publisher().permissions().channels();
+return channels == null || channels.allowsClientId(request.clientId);
+}
+
+/** The same rule as for the durables of NATS Streaming. */
     private boolean mayTakeOver() {
         PublishingClient client = context.client.publisher();
         ChannelPermissions assigned = client.permissions().channels();
         return !client.login().isRestricted()
                 || (assigned != null
                         && assigned.assignClientId(request.clientId)
-                        && assigned.allowsClientId(request.clientId));
+                        );
     }
 
     private void onFound(StoredSession found) {
@@ -188,7 +194,10 @@ public final class SessionClaim {
 
     private SessionRecord claimed(SessionRecord.Builder record) {
         Login login = context.client.publisher().login();
-        record.setConnection(connection).setUser(login.user()).clearWill();
+        if (!record.getUser().equals(login.user())) {
+record.clearReceived(); // otherwise the former user could make new QoS 2 messages pass as repeats
+}
+record.setConnection(connection).setUser(login.user()).clearWill();
         ApplicationMessage will = request.will;
         if (will != null) {
             record.setWill(WillRecord.newBuilder()

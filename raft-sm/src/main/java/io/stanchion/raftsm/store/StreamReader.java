@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import io.stanchion.proto.InternalStreams;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
@@ -165,10 +166,11 @@ public final class StreamReader {
      * One page of the streams of an account, ordered by name. A stream that is deleted meanwhile may still count in the total.
      *
      * @param subject only streams with a subject that overlaps this pattern; empty for all
+     * @param withInternal whether the {@link InternalStreams} count
      */
-    public ListPage<StreamInfo> list(String account, String subject, int offset, int limit) {
+    public ListPage<StreamInfo> list(String account, String subject, boolean withInternal, int offset, int limit) {
         List<String> patterns = List.of(subject.isEmpty() ? ">" : subject);
-        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream()
+        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream().filter(stream -> withInternal || !InternalStreams.contains(stream.config().getName()))
                 .map(StreamReader::entryOf)
                 .toList());
         List<StreamDescriptor> found = subject.isEmpty()

@@ -1,5 +1,6 @@
 package io.stanchion.systemtests.jetstream;
 
+import org.junit.jupiter.api.Test;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,9 +26,10 @@ class ImportedHeadersIT {
     private static final String SETTINGS = """
             jetstream { strict_permissions: true }
             accounts {
-              A { jetstream: enabled, users: [{user: a, password: p}], exports: [{service: "s.in.>"}] }
+              A { jetstream: enabled, users: [{user: a, password: p}], exports: [{service: "s.in.>"}, {service: whole}] }
               B { users: [{user: b, password: p}, {user: limited, password: p, permissions: {publish: "to.c.>"}}]
-                  imports: [{service: {account: A, subject: "s.in.>"}, to: "to.>"}], exports: [{service: "to.c.*"}] }
+                  imports: [{service: {account: A, subject: "s.in.>"}, to: "to.>"}, {service: {account: A, subject: whole}}]
+                  exports: [{service: "to.c.*"}] }
               C { users: [{user: c, password: p}], imports: [{service: {account: B, subject: "to.c.*"}}] }
             }
             """;
@@ -88,4 +90,12 @@ class ImportedHeadersIT {
 
         assertThat(answer).matches(isAccepted ? "(?!.*error).*seq.*" : ".*needs the permission.*");
     }
+
+    @Test
+void shouldRefuseARollupThatARepublishWouldCarryBeyondTheImport() throws Exception {
+String config = "{'name':'W','subjects':['whole'],'allow_rollup_hdrs':true,'republish':{'src':'whole','dest':'s.whole'}}";
+request("a", "$JS.API.STREAM.CREATE.W", new Headers(), config.replace('\'', '"'));
+
+assertThat(request("b", "whole", new Headers().add("Nats-Rollup", "all"), "")).contains("must belong to this account");
+}
 }

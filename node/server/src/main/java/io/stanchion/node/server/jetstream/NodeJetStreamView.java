@@ -87,7 +87,7 @@ public record NodeJetStreamView(
                     Map<String, Long> ids = entries.stream()
                             .collect(Collectors.toMap(entry -> entry.config().getName(), StreamDescriptor::id));
                     for (StreamInfo info :
-                            reader.list(account, "", 0, Integer.MAX_VALUE).items()) {
+                            reader.list(account, "", true, 0, Integer.MAX_VALUE).items()) {
                         Long id = ids.get(info.getConfig().getName());
                         if (id != null) { // otherwise it was created meanwhile
                             streams.add(stored(id, account, info));
