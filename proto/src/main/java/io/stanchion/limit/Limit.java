@@ -52,6 +52,7 @@ public enum Limit {
     LOG_OVERLOAD(Action.REFUSES),
     LEADER_WAIT(Action.REFUSES),
     INVALID_COMMAND(Action.REFUSES),
+    MARKED_COMMAND(Action.REFUSES),
     APPLY_TIME(Action.PAUSES),
     APPLY_WORK(Action.REFUSES),
     UNAPPLIED_ENTRIES(Action.PAUSES),

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -54,6 +55,17 @@ class ApplyFailureIT {
         static void exit(@Advice.FieldValue("records") ByteString records) {
             if (records.toStringUtf8().contains(POISON)) {
                 throw new IllegalStateException("planted");
+            }
+        }
+    }
+
+    static final class ExhaustHeapOnPoison {
+        private ExhaustHeapOnPoison() {}
+
+        @Advice.OnMethodExit
+        static void exit(@Advice.FieldValue("records") ByteString records) {
+            if (records.toStringUtf8().contains(POISON)) {
+                Arrays.fill(new long[Integer.MAX_VALUE], 1);
             }
         }
     }
@@ -114,11 +126,31 @@ class ApplyFailureIT {
         run(0, advice(node) + " --repeats 1h");
         start(List.of(node));
         assertThat(publish(node, "ORDERS", POISON)).contains("refused by the operator");
+        await().until(() -> Files.readString(node.logFile()).contains("limit=marked_command"));
         assertThat(publish(node, "OTHER", "one")).contains("\"seq\":1");
         assertThat(publish(node, "$JS.API.STREAM.INFO.ORDERS", "")).contains("\"messages\":2,");
 
         restore(node);
         assertThat(publish(node, "ORDERS", "three")).contains("\"seq\":3");
+    }
+
+    @Test
+    void shouldContinueAfterAnEntryThatEndsTheProcessWithoutAFatalLine() throws Exception {
+        plant(1, STREAM_APPEND, "apply", ExhaustHeapOnPoison.class);
+        NodeProcess node = startWithOneMessage();
+        send(node, "ORDERS", POISON);
+        node.start();
+        assertThat(fatalLine(node)).isEmpty();
+        String refuse = "recover refuse " + node.dataDirectory();
+
+        Matcher advice = Pattern.compile("( --entry \\d+) --force").matcher(run(1, refuse + " --entry 2 --force"));
+        assertThat(advice.find()).isTrue();
+        run(1, refuse + advice.group(1));
+        run(0, refuse + advice.group());
+
+        assertThat(run(0, backup(node))).contains("left out, as marked");
+        start(List.of(node));
+        assertThat(publish(node, "ORDERS", "two")).contains("\"seq\":2");
     }
 
     @Test

@@ -40,6 +40,7 @@ public record RefusalRecorder(LimitCounters counters) {
             case OVERLOADED -> Limit.LOG_OVERLOAD;
             case NO_LEADER -> Limit.LEADER_WAIT;
             case INVALID_COMMAND -> Limit.INVALID_COMMAND;
+            case MARKED_BY_OPERATOR -> Limit.MARKED_COMMAND;
             case DISK_FULL -> Limit.DISK_FREE_MIN;
             case MEMORY_LIMIT -> Limit.MAX_MEMORY;
             case TOO_MANY_CHANNELS -> Limit.MAX_CHANNELS;

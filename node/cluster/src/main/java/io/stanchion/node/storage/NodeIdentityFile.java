@@ -283,4 +283,13 @@ public record NodeIdentityFile(
                 .map(known -> known.getKey() + "/" + known.getValue())
                 .collect(Collectors.joining(","));
     }
+
+    /** For a directory that an operator has named. */
+    static void requireIn(Path root) throws DataDirectoryException {
+        if (!Files.exists(root.resolve(FILE))) {
+            throw new DataDirectoryException(root
+                    + " is not the data directory of a node, or this user cannot read it; name the directory with the file \""
+                    + FILE + "\", such as STORE_DIR/stanchion");
+        }
+    }
 }

@@ -165,9 +165,7 @@ public final class RaftLogDirectory {
      * @throws DataDirectoryException if its log is not in doubt
      */
     public static void forceVote(Path root) throws IOException {
-        if (!Files.exists(root.resolve(NodeIdentityFile.FILE))) {
-            throw new DataDirectoryException(root + " is not the data directory of a node");
-        }
+        NodeIdentityFile.requireIn(root);
         NodeIdentityFile.checkFormat(root);
         Optional<String> corruption = new QuarantineDirectory(root).quarantineReason();
         if (corruption.isPresent()) {

@@ -248,7 +248,7 @@ public final class RefusedCommands {
         RefusalMark failed = stored.getFailed();
         String directory = root.toAbsolutePath().toString();
         String local = hasOtherMembers()
-                ? "; if a majority of the nodes keeps running, the fault is local: give this node their version, and if that does not help, an empty directory"
+                ? "; if a majority of the nodes keeps serving clients, the fault is local: give this node their version, and if that does not help, an empty directory"
                 : "";
         if (stored.getDecidedList().stream().anyMatch(mark -> isSameCommand(mark, failed))) {
             return "it is refused already; if the node stops here again, run \"stanchion backup BACKUPS --data "

@@ -1,10 +1,10 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.proto.mark.RefusalMark;
 import io.stanchion.raftsm.command.ApplyException;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.OfflineReplay;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +18,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** @param ifRunning the remedy if a process uses the directory */
     public StoppedNode(Path root, String ifRunning) throws IOException {
-        if (!Files.exists(root.resolve(NodeIdentityFile.FILE))) {
-            throw new DataDirectoryException(root + " is not the data directory of a node");
-        }
+        NodeIdentityFile.requireIn(root);
         this.root = root;
         identity = NodeIdentityFile.read(root, "", "");
         try {
@@ -70,6 +68,14 @@ public final class StoppedNode implements AutoCloseable {
         RefusedCommands refused = new RefusedCommands(root);
         refused.load(marks.committed().index());
         return refused;
+    }
+
+    /** Stands for all commands of the last entry that the node has begun to apply. */
+    public RefusalMark lastBegunEntry() {
+        return RefusalMark.newBuilder()
+                .setTerm(marks.committed().term())
+                .setIndex(marks.committed().index())
+                .build();
     }
 
     /** The last entry that the node is known to have had. */

@@ -135,7 +135,7 @@ public final class BackupCommand extends BaseCommand implements Callable<Integer
                 out().println(
                                 "This node's log ends at "
                                         + result.backup().position().describe()
-                                        + ". Another member may have more: back up a majority of the nodes, and restore the backup with the highest term, then entry.");
+                                        + ". Another member may have more: back up a majority of the nodes into this directory, and restore the latest backup.");
             }
             return conclude(result, dir, target);
         }

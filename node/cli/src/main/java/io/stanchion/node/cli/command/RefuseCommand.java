@@ -53,7 +53,8 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Marks a command that this node has applied before. Acknowledged messages may be lost.")
+            description =
+                    "Marks a command that this node has applied before, or the last entry of a node that has ended without a fatal line. Acknowledged messages may be lost.")
     private boolean isForced;
 
     @Option(
@@ -68,10 +69,20 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
         try (StoppedNode node =
                 new StoppedNode(directory, "a running node needs no mark, it learns the marks from the others")) {
             RefusedCommands refused = node.readRefusedCommands();
-            requireFailed(refused);
+            // A process that runs out of memory, or hangs and is killed, records no failure.
+            boolean isUnrecorded = isForced
+                    && refused.failed().isEmpty()
+                    && command == 0
+                    && entry == node.lastBegunEntry().getIndex();
+            if (!isUnrecorded) {
+                requireFailed(refused);
+            }
             List<GroupMember> others = node.otherMembers();
             if (!others.isEmpty()) {
                 requireUnapplied(others);
+            }
+            if (isUnrecorded) {
+                refused.onFailure(node.lastBegunEntry());
             }
             out().println("marked as refused: " + RefusedCommands.describe(refused.propose(repeatsUntilNanos)));
             out().println(
@@ -105,11 +116,10 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
 
     private void requireFailed(RefusedCommands refused) throws IOException {
         RefusalMark failed = refused.failed()
-                .orElseThrow(
-                        () -> new IOException(
-                                "this node has not stopped at a command, and has applied the log up to entry "
-                                        + refused.appliedIndex()
-                                        + "; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them"));
+                .orElseThrow(() -> new IOException("this node has not stopped at a command, and has reached entry "
+                        + refused.appliedIndex()
+                        + "; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If the node hangs or runs out of memory at that entry at each start, also with a larger heap, use --entry "
+                        + refused.appliedIndex() + " --force"));
         if (failed.getIndex() != entry
                 || failed.getCommand() != command
                 || (entry <= refused.appliedIndex() && !isForced)) {

@@ -53,7 +53,8 @@ public final class RestoreCommand extends BaseCommand implements Callable<Intege
     @Option(
             names = {"-dir", "--dir"},
             paramLabel = "DIRECTORY",
-            description = "The data directory, if the configuration file does not name it.")
+            description =
+                    "The data directory, if the configuration file does not name it. For a node with -sd, it is STORE_DIR/stanchion.")
     private @Nullable String dataDirectory;
 
     @Option(
