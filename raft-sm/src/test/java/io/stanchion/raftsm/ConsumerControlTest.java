@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerConfig.PriorityPolicy;
 import io.stanchion.proto.jetstream.PullRequest;
@@ -9,6 +10,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.DeleteStreamProto;
 import io.stanchion.proto.stream.MoveConsumerProto;
 import io.stanchion.proto.stream.StreamCommand;
+import io.stanchion.raftsm.model.JetStreamMembers;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -119,6 +121,41 @@ final class ConsumerControlTest extends JetStreamConsumerFixture {
         ack(3);
 
         assertThat(fetch(3)).containsExactly("a 1", "a 2", "a 3");
+    }
+
+    @Test
+    void shouldTrustTheAcksOfNewMessagesAfterDeletionsInALongerStream() {
+        leader.apply(StreamCommands.create(
+                StreamLog.streamConfig().setName("L").setSubjects(0, "l").setFirstSeq(1_000)));
+        // These names have the hashes of the stream S and of its consumer C.
+        for (String name : List.of("c2204", "c347")) {
+            CommandProto.Builder put = StreamLog.put(name, explicit().setDurableName(name)).toBuilder();
+            put.getPutConsumerBuilder().setStream("L");
+            leader.apply(put.build());
+            CommandProto.Builder report = CommandProto.newBuilder();
+            report.getProgressBuilder()
+                    .setTerm(log.term)
+                    .addConsumersBuilder()
+                    .setConsumer(JetStreamMembers.of(
+                                    log.state(), log.state().streams().get(StreamLog.ACCOUNT, "L"))
+                            .get(name)
+                            .id())
+                    .setLastSent(999)
+                    .getJetStreamBuilder()
+                    .setConsumerSeq(1);
+            leader.apply(report.build());
+            CommandProto.Builder delete = StreamLog.delete(name).toBuilder();
+            delete.getDeleteConsumerBuilder().setStream("L");
+            leader.apply(delete.build());
+        }
+        create(explicit());
+        publish("s.a", "s.a");
+        fetch(6);
+
+        failOver();
+        ack(6);
+
+        assertThat(fetch(7)).containsExactly("a 1", "a 2", "a 3", "a 4", "a 5", "a 7");
     }
 
     @Test

@@ -106,10 +106,13 @@ final class DeletedConsumers {
         return slot == null ? 0 : slot.lastSequence;
     }
 
-    /** Uses the name of the stream, because the stream may be created again too. */
+    /**
+     * Uses the name of the stream, because the stream may be created again too. Streams have a second range of slots, because temporary consumers
+     * soon fill the first.
+     */
     private static int numberOf(Stream stream, String name) {
-        return (hash(stream.account(), SLOTS) + hash(stream.config().getName() + "." + name, SLOTS_PER_ACCOUNT))
-                % SLOTS;
+        int offset = hash(stream.account(), SLOTS) + hash(stream.config().getName() + "." + name, SLOTS_PER_ACCOUNT);
+        return (name.equals(WHOLE_STREAM) ? SLOTS : 0) + offset % SLOTS;
     }
 
     private static int hash(String text, int bound) {
