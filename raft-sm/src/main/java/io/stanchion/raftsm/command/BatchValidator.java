@@ -31,6 +31,12 @@ public final class BatchValidator {
         return entry.getMergedCount() == 0 ? validate(entry) : validateMerged(entry);
     }
 
+    /** Returns the first problem of a command; empty if it has none. */
+    public static String check(CommandProto command) {
+        String problem = FieldBounds.COMMAND.check(command.toByteString());
+        return problem.isEmpty() ? validate(command) : problem;
+    }
+
     /** Replaces each invalid command with {@link Invalid}. The other commands and the numbers of the batches stay, so nothing else fails. */
     public static Batch withoutInvalidCommands(Batch entry) {
         Batch.Builder valid = entry.toBuilder();
@@ -39,8 +45,7 @@ public final class BatchValidator {
         }
         for (int i = 0; i < entry.getCommandsCount(); i++) {
             CommandProto command = entry.getCommands(i);
-            String problem = FieldBounds.COMMAND.check(command.toByteString());
-            problem = problem.isEmpty() ? validate(command) : problem;
+            String problem = check(command);
             if (!problem.isEmpty()) {
                 valid.setCommands(
                         i, CommandProto.newBuilder().setInvalid(problem).setLinkEpoch(command.getLinkEpoch()));

@@ -1,7 +1,11 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ConsumerProgress;
+import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.raftsm.command.BatchValidator;
 import io.stanchion.raftsm.delivery.DirtyConsumers;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import java.util.ArrayDeque;
@@ -176,8 +180,7 @@ final class DeliveryProgressProposer {
         mayBeDelayed = true;
         covered = tasks;
         proposer.proposeWithNextBatch(
-                CommandProto.newBuilder().setProgress(report).build(),
-                reply -> onReply(report, then, tasks, reply.hasRefusal()));
+                CommandProto.newBuilder().setProgress(report).build(), reply -> onReply(report, then, tasks, reply));
     }
 
     private boolean isDue(long now) {
@@ -191,11 +194,14 @@ final class DeliveryProgressProposer {
         return now - dueNanos >= 0 || reports.isBlockedOnReservation();
     }
 
-    private void onReply(ReportProgressProto report, long then, List<Waiter> tasks, boolean isRefused) {
+    private void onReply(ReportProgressProto report, long then, List<Waiter> tasks, ReplyProto reply) {
         covered = null;
         mayBeDelayed = false;
         isUnanswered = false;
-        if (isRefused) {
+        if (reply.getRefusal().getCode() == Refusal.Code.INVALID_COMMAND) {
+            report.getConsumersList().forEach(this::suspendIfInvalid);
+        }
+        if (reply.hasRefusal()) {
             dispatchers.onReportLost(report);
             long later = now();
             List<AckCall> all = List.copyOf(calls);
@@ -207,6 +213,20 @@ final class DeliveryProgressProposer {
         } else {
             dispatchers.onReported(report);
             record(then, tasks);
+        }
+    }
+
+    /** All accounts share a report. The log would refuse each later one that has this consumer, and no ack could be committed. */
+    private void suspendIfInvalid(ConsumerProgress consumer) {
+        String problem = BatchValidator.check(CommandProto.newBuilder()
+                .setProgress(ReportProgressProto.newBuilder().addConsumers(consumer))
+                .build());
+        if (!problem.isEmpty()) {
+            dispatchers
+                    .isolation()
+                    .suspend(
+                            consumer.getConsumer(),
+                            new IllegalStateException("its progress report is invalid: " + problem));
         }
     }
 

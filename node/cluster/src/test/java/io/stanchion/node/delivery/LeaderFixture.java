@@ -98,7 +98,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
 
     final LeaderTerm term;
     long timestampNanos = 1_700_000_000_000_000_123L;
-    private int failedReads;
+    private int plantedFaults;
     private long suspendedMillis;
     private long nowNanos = 1_000_000_000_000_000_000L;
 
@@ -178,7 +178,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
         while (busy) {
             busy = term.runOnce();
         }
-        assert isolated.suspendedConsumers() <= failedReads : isolated.warning();
+        assert isolated.suspendedConsumers() <= plantedFaults : isolated.warning();
     }
 
     /** Runs the term until other threads have done their part. */
@@ -265,11 +265,14 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     }
 
     void refuse() {
+        refuse(Refusal.Code.NO_LEADER);
+    }
+
+    void refuse(Refusal.Code code) {
+        plantedFaults += code == Refusal.Code.INVALID_COMMAND ? 1 : 0;
         unanswered
                 .remove()
-                .accept(ReplyProto.newBuilder()
-                        .setRefusal(Refusals.of(Refusal.Code.NO_LEADER))
-                        .build());
+                .accept(ReplyProto.newBuilder().setRefusal(Refusals.of(code)).build());
         run();
     }
 
@@ -376,7 +379,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
         reads.add(first + ".." + last);
         for (long sequence = first; sequence <= last; sequence++) {
             if (poisoned.contains(sequence)) {
-                failedReads++;
+                plantedFaults++;
                 throw new IllegalStateException("poisoned");
             }
             ByteString record = records.get(sequence);

@@ -10,11 +10,16 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.command.BatchValidator;
+import io.stanchion.raftsm.delivery.state.ConsumerSnapshot;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.store.CorruptMessageException;
 import io.stanchion.raftsm.store.MessageReader;
@@ -244,6 +249,33 @@ class LeaderTermTest {
         leader.answer();
         assertThat(leader.proposed).filteredOn(CommandProto::hasProgress).hasSize(2);
         assertThat(leader.flushes).as("the next report").isEqualTo(2);
+    }
+
+    @Test
+    void shouldCommitTheAcksOfOthersIfTheProgressOfOneConsumerIsInvalid() {
+        LeaderFixture leader = afterTheStartOfItsTerm();
+        leader.subscribe("inbox");
+        leader.store(2, "", "b");
+        var pending = List.of(new PendingMessages.Range(1, 1, leader.now() + 30 * SECOND, 0, 0));
+        var withTheSameMessage = Stream.of(2, 3)
+                .map(id -> new ConsumerSnapshot.MemberSnapshot(
+                        LeaderFixture.subscribed(id, "inbox", 2).member(), pending))
+                .toList();
+        ConsumerState group = new ConsumerState(2, 9, "orders", 1, 2, "", "group", 1, 4_096);
+        leader.perform(new Effect.TermBegun(
+                0, List.of(new ConsumerSnapshot(group, 1, List.of(), SequenceRanges.EMPTY, withTheSameMessage))));
+        leader.perform(LeaderFixture.subscribed(1, "inbox", 2));
+        leader.acknowledge(1, 1, 1, 7);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
+
+        leader.refuse(Refusal.Code.INVALID_COMMAND);
+        leader.pass(DeliveryProgressProposer.INTERVAL_NANOS);
+        leader.answer();
+
+        assertThat(leader.proposed.stream().filter(CommandProto::hasProgress).map(BatchValidator::check))
+                .containsExactly("a message that is pending at two members", "");
+        assertThat(leader.recorded).containsExactly(7L);
+        assertThat(leader.isolated.suspendedConsumers()).isOne();
     }
 
     @Test
