@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,18 @@ public final class BackupDirectory implements AutoCloseable {
                         e);
             }
         }
-        found.sort(Comparator.comparingLong((Manifest backup) -> backup.source().foundedNanos())
+        // A log that was founded with a clock in the future keeps that time. But it began before its last backup.
+        Map<Long, Instant> begun = new TreeMap<>();
+        for (Manifest backup : found) {
+            Instant founded = Instant.EPOCH.plusNanos(backup.source().foundedNanos());
+            begun.merge(
+                    backup.source().foundedNanos(),
+                    backup.time().isBefore(founded) ? backup.time() : founded,
+                    BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+        found.sort(Comparator.comparing(
+                        (Manifest backup) -> begun.getOrDefault(backup.source().foundedNanos(), Instant.EPOCH))
+                .thenComparingLong(backup -> backup.source().foundedNanos())
                 .thenComparing(Manifest::position)
                 .thenComparing(Manifest::time));
         return found;

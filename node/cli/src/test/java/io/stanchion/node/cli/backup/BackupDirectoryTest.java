@@ -3,10 +3,13 @@ package io.stanchion.node.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stanchion.raftsm.store.LogPosition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +59,28 @@ class BackupDirectoryTest {
         assertThatThrownBy(() -> BackupDirectory.openToWrite(root)).hasMessageContaining("holds other files");
         assertThatThrownBy(() -> BackupDirectory.openToRead(root)).hasMessageContaining("holds no backups");
         assertThat(root.resolve("lock")).doesNotExist();
+    }
+
+    @Test
+    void shouldFindTheLatestBackupIfAnEarlierLogWasFoundedInTheFuture(@TempDir Path root) throws Exception {
+        Manifest original = backupOf(9_000, 100);
+        Manifest restored = backupOf(200, 300);
+        try (BackupDirectory dir = BackupDirectory.openToWrite(root)) {
+            dir.add(original);
+            dir.add(restored);
+
+            assertThat(dir.latest(Instant.MAX)).isEqualTo(restored);
+            assertThat(dir.drop(1, null)).containsExactly(original);
+        }
+    }
+
+    private static Manifest backupOf(long foundedSeconds, long seconds) {
+        return new Manifest(
+                new Manifest.Source("orders", TimeUnit.SECONDS.toNanos(foundedSeconds), "a", "1", "0.1.0", true),
+                Instant.ofEpochSecond(seconds),
+                new LogPosition(1, 1),
+                Manifest.Totals.UNKNOWN,
+                List.of(new BackupFileEntry("000012.sst", 5, 1, "ab".repeat(32))));
     }
 
     @Test
