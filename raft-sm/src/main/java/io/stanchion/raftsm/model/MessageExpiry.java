@@ -79,6 +79,7 @@ final class MessageExpiry {
         RunManifest run = content.runFrom(from);
         if (run == null) {
             timers.agingFrom = content.last + 1;
+            timers.agingSinceNanos = 0;
             return;
         }
         long sequence = run.next(from);

@@ -436,6 +436,11 @@ final class JetStreamSimulation {
         if (random.nextInt(3) == 0) {
             report = null;
             log.term++;
+            if (random.nextInt(4) == 0) { // the new term sets the clock back
+                long stepNanos = random.nextLong(log.nowNanos / 2);
+                boolean isAnyPaused = clients.values().stream().anyMatch(client -> client.pausedUntilNanos != 0);
+                log.nowNanos -= isAnyPaused ? 0 : stepNanos; // a pause would outlast the simulation
+            }
             leader = new JetStreamLeader(log, this::receive);
             if (random.nextBoolean()) { // the stream changes while all consumers are deferred
                 publish();

@@ -16,9 +16,15 @@ import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.StreamSchedules;
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A stream while the log's clock is set back and forward. The state is restored from its rows after each entry. */
 class ClockStepTest {
@@ -151,6 +157,64 @@ class ClockStepTest {
         assertThat(stream().channel().messages().clockSteps().steps()).hasSize(8);
         assertThat(messagesAfter(HOUR - 1)).isEqualTo(20);
         assertThat(messagesAfter(1)).isZero();
+    }
+
+    @Test
+    void shouldFindNewMessagesAfterACorrectionInTwoSteps() {
+        create(config);
+        publish();
+        step(-YEAR);
+        step(-HOUR);
+        pass(MINUTE);
+        publish();
+
+        assertThat(stream().content().firstSince(now)).isEqualTo(2);
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, 10);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldExpireAllMessagesButTheExemptOnesAfterAnySteps(int seed) {
+        Random random = new Random(seed);
+        long[] steps = {11 * SECOND, MINUTE, HOUR, YEAR};
+        Set<Long> exempt = new HashSet<>();
+        create(config.setMaxAgeNanos(HOUR).setAllowMsgTtl(true).setAllowMsgSchedules(true));
+        for (int i = 0; i < 60; i++) {
+            switch (random.nextInt(9)) {
+                case 0 -> step(-steps[random.nextInt(steps.length)]);
+                case 1 -> step(steps[random.nextInt(steps.length)]);
+                case 2 -> pass(random.nextLong(10 * MINUTE));
+                case 3 -> publish("Nats-TTL: 5m", 1 + random.nextInt(3));
+                case 4 -> {
+                    publish("Nats-TTL: never", 1);
+                    exempt.add(stream().content().last());
+                }
+                case 5 -> {
+                    long sequence = 1 + random.nextLong(i + 1L);
+                    apply(StreamCommands.deleteMessage(sequence));
+                    exempt.remove(sequence);
+                }
+                case 6 -> publish("Nats-Schedule: @hourly", 1);
+                default -> publish();
+            }
+        }
+
+        assertThat(messagesAfter(HOUR + MINUTE)).isEqualTo(exempt.size());
+    }
+
+    @Test
+    void shouldExpireNewMessagesAfterTheLastOneFromTheFutureHasExpired() {
+        create(config.setMaxAgeNanos(HOUR).setAllowMsgTtl(true));
+        publish("Nats-TTL: never", 1);
+        publish();
+        step(-YEAR);
+        assertThat(messagesAfter(HOUR)).isEqualTo(1);
+        publish();
+
+        assertThat(messagesAfter(HOUR)).isEqualTo(1);
     }
 
     private void create(StreamConfig.Builder wanted) {

@@ -66,6 +66,7 @@ public record ClockSteps(List<ClockStepRecord> steps) {
     ClockSteps afterClockSet(long byNanos, long nowNanos) {
         return new ClockSteps(steps.stream()
                 .map(step -> step.toBuilder()
+                        .setToNanos(Math.min(step.getToNanos(), nowNanos))
                         .setReachedNanos(nowNanos)
                         .setAgingSinceNanos(Math.max(0, step.getAgingSinceNanos() + byNanos))
                         .build())
