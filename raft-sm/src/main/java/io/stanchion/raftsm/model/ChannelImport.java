@@ -114,9 +114,9 @@ public final class ChannelImport {
         out.onMemberChanged(channel);
     }
 
-    /** Imported timestamps never go back, and the next message that is published has the time of the log. */
+    /** A timestamp is not in the future, because the next message that is published has the time of the log. */
     private long storable(long nanos) {
-        return Math.max(channel.lastTimestampNanos(), Math.min(nanos, out.timeNanos()));
+        return channel.messages().nextTimestamp(Math.max(0, Math.min(nanos, out.timeNanos())));
     }
 
     // Durables

@@ -6,7 +6,6 @@ import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
-import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.row.RunIndex;
 import io.stanchion.raftsm.model.row.StreamRowCache;
@@ -112,13 +111,7 @@ final class StreamContentEditor {
         this.out = out;
         this.content = content;
         index = content.index;
-        timestampNanos = nextTimestamp(out.timeNanos());
-    }
-
-    /** Timestamps stay sorted if clocks differ a little, as those of a mirror and its origin do. A wrong timestamp is not passed on. */
-    private long nextTimestamp(long nanos) {
-        long last = stream.channel().lastTimestampNanos();
-        return nanos < last - ClockSteps.SKEW_NANOS_MAX ? nanos : Math.max(nanos, last);
+        timestampNanos = stream.channel().messages().nextTimestamp(out.timeNanos());
     }
 
     StreamContent content() {
@@ -151,7 +144,7 @@ final class StreamContentEditor {
             closeRun();
             stream.channel().messages().skipTo(sequence);
             content.last = sequence - 1;
-            timestampNanos = nextTimestamp(timeNanos);
+            timestampNanos = stream.channel().messages().nextTimestamp(timeNanos);
         }
     }
 

@@ -32,9 +32,6 @@ import java.util.concurrent.TimeUnit;
  * at a time calls {@link #follow} any number of times, then {@link #load} and {@link #finish}.
  */
 public final class DirectoryLoader implements AutoCloseable {
-    /** The clock of the previous writer may have been ahead of ours. If it was by more than this, timestamps are not kept. */
-    private static final long CLOCK_SKEW_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
-
     /** A long snapshot keeps the database from removing old versions of rows, which slows the active server down. */
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -107,6 +104,7 @@ public final class DirectoryLoader implements AutoCloseable {
                     rows.stream().mapToLong(row -> row.state().getLastSent()).reduce(channel.lastSequence(), Math::max);
             messages.continueAfter(channel, last);
         }
+        replica.setClock(nowNanos()); // before max_age applies
         loadConsumers(reader, subscriptions);
         afterwards.forEach(replica::apply);
     }
@@ -128,12 +126,12 @@ public final class DirectoryLoader implements AutoCloseable {
         if (server.isPresent()) {
             check(server.get());
         }
-        long now = nowNanos();
-        replica.advanceClock(
-                Math.max(now, Math.min(database.reader().newestTimestampNanos(), now + CLOCK_SKEW_NANOS_MAX)));
         if (steps++ == 0) {
+            replica.setClock(nowNanos());
             keepOnlyMessages();
         }
+        // The clock of an earlier writer may have been ahead. Nothing expires, because the replica has no limits now.
+        replica.setClock(Math.max(nowNanos(), database.reader().newestTimestampNanos()));
         return new MessageLoader(replica, database);
     }
 

@@ -82,7 +82,7 @@ final class MessageLoader {
         return found;
     }
 
-    /** A load adjusts timestamps that go back, but remembers the original of the last one. */
+    /** A load adjusts timestamps that go back a little, but remembers the original of the last one. */
     private boolean isSame(Channel cached, MirroredChannel stored, long sequence) throws SQLException {
         long nanos = sequence == stored.last
                 ? stored.scannedTimestampNanos

@@ -13,6 +13,7 @@ import io.stanchion.raftsm.command.EntryMetadata;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.EffectCollector;
 import io.stanchion.raftsm.model.MachineState;
+import io.stanchion.raftsm.model.row.ClockSteps;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.OfflineDatabaseReader;
 import io.stanchion.raftsm.store.Store;
@@ -32,9 +33,9 @@ final class OfflineReplica implements ImportBatcher.Log, AutoCloseable {
 
     private final Path root;
     private final Encryption encryption;
-    private final long term;
     private Store store;
     private boolean isOpen = true;
+    private long term;
     private long index;
     private long batches;
 
@@ -51,8 +52,12 @@ final class OfflineReplica implements ImportBatcher.Log, AutoCloseable {
         return Store.open(root, StoreSettings.defaults(), encryption, fault -> {}); // the flush fails, too
     }
 
-    /** Sets the time of the following entries. Imported timestamps cannot be later. */
-    void advanceClock(long timeNanos) {
+    /** Sets the time of the following entries. Imported timestamps cannot be later. As on a leader, a step begins a new term. */
+    void setClock(long timeNanos) {
+        if (Math.abs(timeNanos - state().clockNanos()) > ClockSteps.SKEW_NANOS_MAX) {
+            term++;
+            batches = 0;
+        }
         state().advanceClock(term, timeNanos);
     }
 

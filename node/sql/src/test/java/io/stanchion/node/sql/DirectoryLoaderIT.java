@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +105,43 @@ class DirectoryLoaderIT {
                 DirectoryLoader loader = newLoader(clusterId)) {
             loader.load(snapshot, List.of(afterwards));
             loader.finish();
+        }
+    }
+
+    @Test
+    void shouldKeepAllMessagesAndTimestampsIfOneIsFromTheFuture() throws Exception {
+        long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+        long minute = TimeUnit.MINUTES.toNanos(1);
+        List<Long> written =
+                List.of(now - 3 * minute, now + TimeUnit.DAYS.toNanos(365), now - 2 * minute, now - minute);
+        TestDatabase database = fill(List.of(), List.of());
+        database.execute("DELETE FROM Messages");
+        try (Connection connection = database.sqlSource().connect();
+                SqlRowWriter writer =
+                        new SqlRowWriter(database.sqlSource(), connection, new PayloadEncryption(KEY, false))) {
+            for (int i = 0; i < written.size(); i++) {
+                writer.addMessage(ORDERS, LAST + i, written.get(i), record(i));
+            }
+            writer.flush();
+            connection.commit();
+        }
+        OwnLimitsProto limits =
+                OwnLimitsProto.newBuilder().setMaxAgeNanos(30 * minute).build();
+
+        for (String cache : List.of("empty", "reused")) {
+            load(database, "prod", KEY, new SetChannelLimits("orders", 0, limits, false));
+
+            OfflineDatabaseReader.read(root.resolve("db"), Encryption.off(), null, (state, messages) -> {
+                Channel orders = state.channel("orders");
+                List<Long> loaded = new ArrayList<>();
+                messages.read(
+                        orders.id(), orders.first(), orders.last(), (sequence, nanos, record) -> loaded.add(nanos));
+                assertThat(loaded).as("the cache was %s", cache).isEqualTo(written);
+                assertThat(orders.messages().firstSince(now - minute)).isEqualTo(orders.last());
+                assertThat(orders.messages().clockSteps().agingSinceNanos(LAST + 1, written.get(1)))
+                        .isBetween(now, now + 10 * minute);
+                return state;
+            });
         }
     }
 

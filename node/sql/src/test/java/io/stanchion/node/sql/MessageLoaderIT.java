@@ -36,7 +36,7 @@ class MessageLoaderIT {
     void loadTwoRuns() throws Exception {
         database = TestDatabase.create(SqlDialect.POSTGRES).createOldSchema();
         replica = new OfflineReplica(root, Encryption.off());
-        replica.advanceClock(1_000);
+        replica.setClock(1_000);
         add(1, 2, "a");
         add(3, 4, "b");
         load();

@@ -135,6 +135,11 @@ public final class ChannelMessageStats {
         return lastTimestampNanos;
     }
 
+    /** Timestamps stay sorted if clocks differ a little, as those of a mirror and its origin do. A wrong timestamp is not passed on. */
+    public long nextTimestamp(long nanos) {
+        return nanos < lastTimestampNanos - ClockSteps.SKEW_NANOS_MAX ? nanos : Math.max(nanos, lastTimestampNanos);
+    }
+
     public ClockSteps clockSteps() {
         return clockSteps;
     }

@@ -73,7 +73,7 @@ final class MessageComparison {
         return copy;
     }
 
-    /** Timestamps never go back here. If they do at the old server, the copy has the timestamp of the message before. */
+    /** If a timestamp goes back a little at the old server, the copy has the timestamp of the message before. */
     private void compare(StoredMessage original, long nanos, ByteString payload) {
         if (!payload.equals(UnsafeByteOperations.unsafeWrap(original.data()))) {
             differences.accept("message " + original.sequence() + " has another payload: " + payload.size()
