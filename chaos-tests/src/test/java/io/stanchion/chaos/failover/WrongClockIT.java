@@ -2,12 +2,16 @@ package io.stanchion.chaos.failover;
 
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.Headers;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.ClusterRequirements.Part;
 import io.stanchion.chaos.cluster.ClusterVariant;
@@ -18,8 +22,11 @@ import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,6 +72,61 @@ class WrongClockIT {
                 client.close();
             }
         }
+    }
+
+    @Test
+    void shouldKeepTomorrowInTheFutureAfterOneStartWithAClockAYearAhead() throws Exception {
+        ClusterRequirements needs =
+                ClusterRequirements.of(Part.LIBC, Part.JETSTREAM).ofSize(1);
+        needs.skipReason().ifPresent(Assumptions::abort);
+        try (ProcessCluster cluster = ProcessCluster.startFor(needs, ClusterVariant.PLAIN)) {
+            Connection client =
+                    Connections.open("client", cluster.urlsFrom(cluster.nodes().get(0)));
+            try {
+                JetStreamManagement streams = client.jetStreamManagement(
+                        JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
+                streams.addStream(StreamConfiguration.builder()
+                        .name("S")
+                        .subjects("s", "schedule.*", "target.*")
+                        .allowMessageSchedules()
+                        .build());
+                restartWithClock(cluster, YEAR_DAYS);
+                assertThat(daysAhead(streams)).isEqualTo(YEAR_DAYS);
+
+                restartWithClock(cluster, 0);
+
+                assertThat(daysAhead(streams)).isZero();
+                ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+                ConsumerConfiguration paused = ConsumerConfiguration.builder()
+                        .durable("C")
+                        .pauseUntil(now.plusDays(1))
+                        .build();
+                assertThat(streams.addOrUpdateConsumer("S", paused).getPaused()).isTrue();
+                schedule(streams, "tomorrow", now.plusDays(1));
+                schedule(streams, "soon", now.plusSeconds(1));
+                await().ignoreException(JetStreamApiException.class)
+                        .until(() -> streams.getLastMessage("S", "target.soon") != null);
+                assertThatThrownBy(() -> streams.getLastMessage("S", "target.tomorrow"))
+                        .hasMessageContaining("no message found");
+            } finally {
+                client.close();
+            }
+        }
+    }
+
+    private static void restartWithClock(ProcessCluster cluster, long days) {
+        NodeProcess node = cluster.nodes().get(0);
+        node.kill();
+        setClocks(cluster, List.of(node), days);
+        node.start();
+        node.awaitReady(TIMEOUT);
+    }
+
+    private static void schedule(JetStreamManagement streams, String name, ZonedDateTime time) throws Exception {
+        Headers headers = new Headers()
+                .add("Nats-Schedule", "@at " + time.toInstant())
+                .add("Nats-Schedule-Target", "target." + name);
+        streams.jetStream().publish("schedule." + name, headers, new byte[0]);
     }
 
     private static void electWithAWrongClock(ProcessCluster cluster) {
