@@ -21,6 +21,7 @@ import io.stanchion.chaos.workload.Publisher;
 import io.stanchion.chaos.workload.StreamingSession;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
+import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,9 +46,34 @@ class FaultInjectionIT {
     private static final long SEED = 11;
 
     @ParameterizedTest
-    @ValueSource(strings = {"partition-leader", "three-of-five-return", "fsync-error-leader"})
+    @ValueSource(strings = {"partition-leader", "three-of-five-return"})
     void shouldKeepAcknowledgedMessagesThroughAFault(String name) throws Exception {
         assertKeepsMessages(Nemeses.named(name).orElseThrow());
+    }
+
+    /** A client of a follower keeps publishing, because an idle leader has nothing to fsync. */
+    @Test
+    void shouldKeepAcknowledgedMessagesWhenAnFsyncOfTheLeaderFails() throws Exception {
+        Nemesis error = Nemeses.named("fsync-error-leader").orElseThrow();
+        assertKeepsMessages(new Fault(
+                error.name(),
+                Targets.FOLLOWER,
+                error.requirements(),
+                error.guarantee(),
+                (chosen, cluster, random, faults) -> {
+                    try (StreamingSession load = StreamingSession.open(
+                            cluster.clusterId(), "load", cluster.urlsFrom(chosen.get(0)), TIMEOUT)) {
+                        FutureTask<Void> injection = new FutureTask<>(() -> {
+                            error.inject(cluster, random, faults);
+                            return null;
+                        });
+                        Threads.startDaemon("fsync-error", injection);
+                        while (!injection.isDone()) {
+                            load.streaming().publish("load", new byte[1]);
+                        }
+                        injection.get();
+                    }
+                }));
     }
 
     @Test
