@@ -171,11 +171,23 @@ public final class RedeliveredFlag implements Checker {
         long publishedNanos = input.publishes().invokedNanosOf(flagged);
         long lagNanosMin = members.get(0).ackWaitNanos() / 2;
         return members.stream()
+                        .flatMap(member -> member.deliveries().stream())
+                        .filter(other -> !other.flagged())
+                        .anyMatch(other -> Math.min(other.nanos(), flagged.nanos())
+                                        - Math.max(input.publishes().invokedNanosOf(other), publishedNanos)
+                                >= lagNanosMin)
+                || lagOfLastUnflagged(flagged, members, input) >= lagNanosMin;
+    }
+
+    /** Once deliveries are a whole ack wait late, all of them may be flagged. Then only the last one without the flag shows the lag. */
+    private static long lagOfLastUnflagged(Event flagged, List<Subscription> members, CheckerInput input) {
+        long askedNanos = members.get(0).asked().nanos();
+        return members.stream()
                 .flatMap(member -> member.deliveries().stream())
-                .filter(other -> !other.flagged())
-                .anyMatch(other -> Math.min(other.nanos(), flagged.nanos())
-                                - Math.max(input.publishes().invokedNanosOf(other), publishedNanos)
-                        >= lagNanosMin);
+                .filter(other -> !other.flagged() && other.nanos() <= flagged.nanos())
+                .max(Comparator.comparingLong(Event::nanos))
+                .map(last -> last.nanos() - Math.max(input.publishes().invokedNanosOf(last), askedNanos))
+                .orElse(0L);
     }
 
     /** A new leader flags what its predecessor may have sent. And an ack wait may pass while a subscriber cannot read the first delivery. */

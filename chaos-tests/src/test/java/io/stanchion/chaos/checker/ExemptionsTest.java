@@ -60,6 +60,18 @@ class ExemptionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"3.5, 0", "1.1, 1"})
+    void shouldFindALostFirstDeliveryUnlessTheLastOneWithoutTheFlagLagged(double firstArrives, int findings) {
+        join(0, "only", Start.ALL, 32);
+        add(
+                delivery(firstArrives, "only", 1, 1, false),
+                delivery(6.5, "only", 4, 4, true),
+                delivery(8.1, "only", 8, 8, false));
+
+        assertThat(round.checkedBy(new RedeliveredFlag())).hasSize(findings);
+    }
+
+    @ParameterizedTest
     @CsvSource({"3.4, 0", "2.1, 1"})
     void shouldFindALostFirstDeliveryIfAMemberWasIdleButNoDeliveryLagged(double secondArrives, int findings) {
         join(0, "busy", Start.ALL, 32);
