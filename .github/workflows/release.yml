@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 40
     strategy:
       matrix:
-        suite: [gate, failover, packaging, streaming]
+        suite: [gate, failover, packaging, recovery, streaming]
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/verify

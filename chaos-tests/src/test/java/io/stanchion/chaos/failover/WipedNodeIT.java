@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A node whose disk was replaced, in a cluster whose log has been purged at the beginning. */
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class WipedNodeIT {
     private static final int MESSAGES = 40_000;
     private static final int MESSAGE_BYTES = 1024;

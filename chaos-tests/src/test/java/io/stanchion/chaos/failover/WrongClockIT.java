@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class WrongClockIT {
     private static final long YEAR_DAYS = 365;
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows "A node cannot apply a command" of the manual, with faults that are planted in real processes. */
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class ApplyFailureIT {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Pattern ADVICE = Pattern.compile("\"stanchion (recover refuse [^\"]+)\"");

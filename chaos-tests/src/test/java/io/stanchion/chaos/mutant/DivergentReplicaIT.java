@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One of three replicas diverges while clients work. The clients must not notice, and the replica must recover. */
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class DivergentReplicaIT {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final int PER_SECOND = 200;

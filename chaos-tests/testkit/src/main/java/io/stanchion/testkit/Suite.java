@@ -15,7 +15,7 @@ public enum Suite {
     GATE,
     /** The embeddable jar, and separate Maven projects that use it. */
     EMBEDDING,
-    /** Nodes that die, slow down, lose their disk or diverge, and the tools that inject such faults. */
+    /** Nodes that die, slow down or are cut off, and the tools that inject such faults. */
     FAILOVER,
     /** JetStream on whole nodes: failover, storage, and channels that are also streams. */
     JETSTREAM,
@@ -27,6 +27,8 @@ public enum Suite {
     OPERATIONS,
     /** The archives, the program as a process, the Helm chart, the guides and the console in a browser. */
     PACKAGING,
+    /** Nodes with lost, damaged or diverging data, a wrong clock or a command that fails, and the commands that recover from that. */
+    RECOVERY,
     /** The same input to Stanchion and to the reference servers, and the client libraries of other languages. */
     REFERENCE,
     /** Upper bounds on memory and time. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Copies of the directory of a real node, each harmed in another way. What is missing there must not be voted with. */
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class CorruptDirectoryIT {
     @TempDir
     private static Path directory;

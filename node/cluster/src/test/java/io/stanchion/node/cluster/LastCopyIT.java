@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 /** One follower lags, the other has lost its marks and the end of its log, and only the old leader has the last acknowledged messages. */
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 @Execution(CONCURRENT)
 class LastCopyIT {
     @TempDir

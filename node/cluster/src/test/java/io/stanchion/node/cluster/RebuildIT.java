@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Directories of real nodes that have lost something: it comes back from the others, and what looks like a loss but is none does not matter. */
 @Execution(CONCURRENT)
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class RebuildIT {
     @TempDir
     private Path directory;

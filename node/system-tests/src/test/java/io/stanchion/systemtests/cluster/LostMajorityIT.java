@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /** Two nodes lose their disks while the third is down. */
-@InSuite(Suite.MODES)
+@InSuite(Suite.RECOVERY)
 class LostMajorityIT extends AutoConfigurationTestBase {
     /** How the nodes list each other. With seeds, an empty node gets a new node ID. */
     private enum Listing {

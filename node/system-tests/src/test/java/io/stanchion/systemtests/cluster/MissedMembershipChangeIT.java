@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node c is down while the cluster grows to five. Then the two nodes that it knows die. */
-@InSuite(Suite.MODES)
+@InSuite(Suite.RECOVERY)
 class MissedMembershipChangeIT extends AutoConfigurationTestBase {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

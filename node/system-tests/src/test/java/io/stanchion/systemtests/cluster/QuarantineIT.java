@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node whose data is quarantined copies it from the other nodes, and clients do not notice. */
 @Execution(CONCURRENT)
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class QuarantineIT {
     private static final int MESSAGES = 20_000;
 

@@ -29,7 +29,7 @@ import picocli.CommandLine;
 
 /** The commands with which an operator continues after damage that the nodes cannot repair. */
 @Execution(CONCURRENT)
-@InSuite(Suite.FAILOVER)
+@InSuite(Suite.RECOVERY)
 class RecoverCommandIT {
     private static final List<String> ENCRYPT = List.of("encrypt: true", "encryption_key: \"open sesame\"");
 
