@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class IsolatedFaults {
     /** Begins the log message of each error. */
-public static final String LOG_PREFIX = "internal error: ";
+    public static final String LOG_PREFIX = "internal error: ";
 
-private static final long WARNING_MINUTES = 10;
+    private static final long WARNING_MINUTES = 10;
     private static final long STACK_TRACE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier nanoTime;

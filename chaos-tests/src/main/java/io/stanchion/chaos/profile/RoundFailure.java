@@ -1,17 +1,17 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.limit.IsolatedFaults;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
 import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.NodeException;
+import io.stanchion.limit.IsolatedFaults;
+import java.io.IOException;
 import java.io.Serial;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Why a round could not continue, as a finding. The name identifies the cause: a failed fault injection says nothing
@@ -61,11 +61,12 @@ final class RoundFailure {
     }
 
     /** A node survives an internal error, and the next election may hide its effect. Unlike the metrics, the log outlasts restarts. */
-static Optional<Finding> internalErrorIn(String node, Path log) throws IOException {
-// A killed node can leave half a character, which a decoder of UTF-8 would refuse.
-try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-return lines.filter(line -> line.contains(IsolatedFaults.LOG_PREFIX)).findFirst()
-.map(line -> new Finding(NODE, "node " + node + " has logged: " + line, List.of()));
-}
-}
+    static Optional<Finding> internalErrorIn(String node, Path log) throws IOException {
+        // A killed node can leave half a character, which a decoder of UTF-8 would refuse.
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains(IsolatedFaults.LOG_PREFIX))
+                    .findFirst()
+                    .map(line -> new Finding(NODE, "node " + node + " has logged: " + line, List.of()));
+        }
+    }
 }

@@ -1,19 +1,19 @@
 package io.stanchion.chaos.profile;
 
-import io.stanchion.chaos.checker.Finding;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.stanchion.chaos.checker.Finding;
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.NodeException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RoundFailureTest {
     @Test
@@ -52,16 +52,17 @@ class RoundFailureTest {
     }
 
     @Test
-void shouldReportAnInternalErrorThatANodeHasSurvived(@TempDir Path directory) throws IOException {
-Path log = Files.write(directory.resolve("node-a.log"), new byte[] {(byte) 0xc3, '\n'});
-assertThat(RoundFailure.internalErrorIn("a", log)).isEmpty();
+    void shouldReportAnInternalErrorThatANodeHasSurvived(@TempDir Path directory) throws IOException {
+        Path log = Files.write(directory.resolve("node-a.log"), new byte[] {(byte) 0xc3, '\n'});
+        assertThat(RoundFailure.internalErrorIn("a", log)).isEmpty();
 
-Files.writeString(log, "[ERR] internal error: x\n[INF] Server is ready\n", StandardOpenOption.APPEND);
+        Files.writeString(log, "[ERR] internal error: x\n[INF] Server is ready\n", StandardOpenOption.APPEND);
 
-assertThat(RoundFailure.internalErrorIn("a", log)).contains(new Finding("node", "node a has logged: [ERR] internal error: x", List.of()));
-}
+        assertThat(RoundFailure.internalErrorIn("a", log))
+                .contains(new Finding("node", "node a has logged: [ERR] internal error: x", List.of()));
+    }
 
-private static String checkerOf(RoundFailure.FaultInjection faultInjection) {
+    private static String checkerOf(RoundFailure.FaultInjection faultInjection) {
         return RoundFailure.finding(catchThrowableOfType(
                         ClusterException.class, () -> RoundFailure.injectFault("kill-leader", faultInjection)))
                 .checker();

@@ -142,8 +142,7 @@ final class ApiDispatcher {
                     CONSUMER_STEP_DOWN -> "";
             case STREAM_DELETE, STREAM_PURGE, MESSAGE_DELETE, CONSUMER_DELETE ->
                 "only an operator deletes there, with \"stanchion purge-stream\", \"delete-consumer\" or \"delete-stream\"";
-            case STREAM_RESTORE ->
-                "only \"stanchion restore\" restores it, with the whole cluster";
+            case STREAM_RESTORE -> "only \"stanchion restore\" restores it, with the whole cluster";
             case STREAM_CREATE, STREAM_UPDATE ->
                 "only the server configures it, and an operator sets its limits with \"stanchion limit-stream\"";
             default -> "only the server consumes it; subscribe to the topics instead";

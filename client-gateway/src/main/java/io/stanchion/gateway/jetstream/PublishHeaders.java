@@ -1,7 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
-import io.stanchion.gateway.core.CrossAccountSender;
 import com.google.protobuf.ByteString;
+import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -45,10 +45,14 @@ final class PublishHeaders {
     /** For {@code strict_permissions}: two headers delete or reveal messages on other subjects than the published one. */
     static void authorize(PublishingClient sender, PublishConditions.Builder conditions, StreamConfig stream)
             throws ApiException {
-        // Even if the import covers the whole stream: a source or a republish would carry the header into other streams.
-ApiException.refuseIf(conditions.getRollup() == PublishConditions.Rollup.ALL && sender instanceof CrossAccountSender,
-JetStreamError.HEADER_NOT_PERMITTED, "Nats-Rollup: all; the user must belong to this account, and needs the permission to publish to all subjects of the stream");
-ApiException.refuseIf( conditions.getRollup() == PublishConditions.Rollup.ALL
+        // Even if the import covers the whole stream: a source or a republish would carry the header into other
+        // streams.
+        ApiException.refuseIf(
+                conditions.getRollup() == PublishConditions.Rollup.ALL && sender instanceof CrossAccountSender,
+                JetStreamError.HEADER_NOT_PERMITTED,
+                "Nats-Rollup: all; the user must belong to this account, and needs the permission to publish to all subjects of the stream");
+        ApiException.refuseIf(
+                conditions.getRollup() == PublishConditions.Rollup.ALL
                         && !stream.getSubjectsList().stream()
                                 .allMatch(subject -> SubjectAuthorizer.mayPublishToAll(sender, Subject.of(subject))),
                 JetStreamError.HEADER_NOT_PERMITTED,

@@ -125,19 +125,16 @@ public final class SessionClaim {
     }
 
     /** A user whose {@code client_ids} exclude the ID must not prepare a session that the rightful device would take over. */
-private boolean mayUseClientId() {
-ChannelPermissions channels = context.client.publisher().permissions().channels();
-return channels == null || channels.allowsClientId(request.clientId);
-}
+    private boolean mayUseClientId() {
+        ChannelPermissions channels = context.client.publisher().permissions().channels();
+        return channels == null || channels.allowsClientId(request.clientId);
+    }
 
-/** The same rule as for the durables of NATS Streaming. */
+    /** The same rule as for the durables of NATS Streaming. */
     private boolean mayTakeOver() {
         PublishingClient client = context.client.publisher();
         ChannelPermissions assigned = client.permissions().channels();
-        return !client.login().isRestricted()
-                || (assigned != null
-                        && assigned.assignClientId(request.clientId)
-                        );
+        return !client.login().isRestricted() || (assigned != null && assigned.assignClientId(request.clientId));
     }
 
     private void onFound(StoredSession found) {
@@ -195,9 +192,9 @@ return channels == null || channels.allowsClientId(request.clientId);
     private SessionRecord claimed(SessionRecord.Builder record) {
         Login login = context.client.publisher().login();
         if (!record.getUser().equals(login.user())) {
-record.clearReceived(); // otherwise the former user could make new QoS 2 messages pass as repeats
-}
-record.setConnection(connection).setUser(login.user()).clearWill();
+            record.clearReceived(); // otherwise the former user could make new QoS 2 messages pass as repeats
+        }
+        record.setConnection(connection).setUser(login.user()).clearWill();
         ApplicationMessage will = request.will;
         if (will != null) {
             record.setWill(WillRecord.newBuilder()

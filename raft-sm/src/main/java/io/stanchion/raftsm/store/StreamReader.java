@@ -1,7 +1,7 @@
 package io.stanchion.raftsm.store;
 
-import io.stanchion.proto.InternalStreams;
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.Wildcards;
@@ -170,7 +170,9 @@ public final class StreamReader {
      */
     public ListPage<StreamInfo> list(String account, String subject, boolean withInternal, int offset, int limit) {
         List<String> patterns = List.of(subject.isEmpty() ? ">" : subject);
-        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream().filter(stream -> withInternal || !InternalStreams.contains(stream.config().getName()))
+        List<StreamDescriptor> candidates = locked(() -> state.streams().candidatesFor(account, patterns).stream()
+                .filter(stream -> withInternal
+                        || !InternalStreams.contains(stream.config().getName()))
                 .map(StreamReader::entryOf)
                 .toList());
         List<StreamDescriptor> found = subject.isEmpty()

@@ -1,10 +1,10 @@
 package io.stanchion.node.calls;
 
-import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.fair.TimeBudget;
 import io.stanchion.limit.IsolatedFaults.Unit;
+import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.raftsm.store.NotFetchedException;
 import io.stanchion.raftsm.store.WaitingReader;
@@ -156,7 +156,7 @@ final class LeaderQueryScheduler implements AutoCloseable {
                 }
             } catch (RuntimeException e) {
                 // Corrupt data is no bug, and the reader has reported it.
-if (!isClosed && CorruptDataException.reasonIn(e).isEmpty()) {
+                if (!isClosed && CorruptDataException.reasonIn(e).isEmpty()) {
                     context.limitCounters()
                             .faults()
                             .record(

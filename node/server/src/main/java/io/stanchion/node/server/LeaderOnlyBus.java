@@ -46,7 +46,8 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
         }
 
         /** Requests are admitted one by one. */
-@Override public boolean takesPlainPages() {
+        @Override
+        public boolean takesPlainPages() {
             return false;
         }
 

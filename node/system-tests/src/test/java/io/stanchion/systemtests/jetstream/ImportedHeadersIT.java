@@ -1,6 +1,5 @@
 package io.stanchion.systemtests.jetstream;
 
-import org.junit.jupiter.api.Test;
 import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,10 +92,12 @@ class ImportedHeadersIT {
     }
 
     @Test
-void shouldRefuseARollupThatARepublishWouldCarryBeyondTheImport() throws Exception {
-String config = "{'name':'W','subjects':['whole'],'allow_rollup_hdrs':true,'republish':{'src':'whole','dest':'s.whole'}}";
-request("a", "$JS.API.STREAM.CREATE.W", new Headers(), config.replace('\'', '"'));
+    void shouldRefuseARollupThatARepublishWouldCarryBeyondTheImport() throws Exception {
+        String config =
+                "{'name':'W','subjects':['whole'],'allow_rollup_hdrs':true,'republish':{'src':'whole','dest':'s.whole'}}";
+        request("a", "$JS.API.STREAM.CREATE.W", new Headers(), config.replace('\'', '"'));
 
-assertThat(request("b", "whole", new Headers().add("Nats-Rollup", "all"), "")).contains("must belong to this account");
-}
+        assertThat(request("b", "whole", new Headers().add("Nats-Rollup", "all"), ""))
+                .contains("must belong to this account");
+    }
 }

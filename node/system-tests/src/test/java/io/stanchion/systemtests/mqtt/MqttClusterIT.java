@@ -99,38 +99,41 @@ class MqttClusterIT extends MqttChecks {
     }
 
     @Test
-void shouldLetNoUserPrepareASessionOutsideItsClientIds() throws Exception {
-subscribed(connect(first, PERSISTENT | LOGIN, "prepared", "successor", "p"), "p/prepared", 1).disconnect();
+    void shouldLetNoUserPrepareASessionOutsideItsClientIds() throws Exception {
+        subscribed(connect(first, PERSISTENT | LOGIN, "prepared", "successor", "p"), "p/prepared", 1)
+                .disconnect();
 
-open(second).connect(PERSISTENT, "prepared").expect(NEW_SESSION);
-resumeAs("prepared", "successor", "p");
-}
+        open(second).connect(PERSISTENT, "prepared").expect(NEW_SESSION);
+        resumeAs("prepared", "successor", "p");
+    }
 
-@Test
-void shouldNotTakeAMessageForARepeatOfAnotherUsersMessage() throws Exception {
-RawMqttClient former = connect(first, PERSISTENT | LOGIN, "reused", "other", "p");
-former.publish("p/open/former", "x", 2, 0, 1).expect("PUBREC 1");
-former.disconnect();
-RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "reused", 1);
+    @Test
+    void shouldNotTakeAMessageForARepeatOfAnotherUsersMessage() throws Exception {
+        RawMqttClient former = connect(first, PERSISTENT | LOGIN, "reused", "other", "p");
+        former.publish("p/open/former", "x", 2, 0, 1).expect("PUBREC 1");
+        former.disconnect();
+        RawMqttClient reader = subscribed(connect(first, CLEAN, ""), "reused", 1);
 
-resume(second, "reused").publish("reused", "new", 2, 0, 1).expect("PUBREC 1");
+        resume(second, "reused").publish("reused", "new", 2, 0, 1).expect("PUBREC 1");
 
-reader.expect("reused=new q1");
-}
+        reader.expect("reused=new q1");
+    }
 
-/** Otherwise {@code nats account restore} would stop at them. */
-@Test
-void shouldListItsStreamsOnlyForOperators() throws Exception {
-connect(first, CLEAN, "");
+    /** Otherwise {@code nats account restore} would stop at them. */
+    @Test
+    void shouldListItsStreamsOnlyForOperators() throws Exception {
+        connect(first, CLEAN, "");
 
-try (Connection nats = nats()) {
-assertThat(nats.jetStreamManagement().getStreamNames()).noneMatch(name -> name.startsWith("$MQTT"));
-assertThat(nats.jetStreamManagement().getStreams()).noneMatch(info -> info.getConfiguration().getName().startsWith("$MQTT"));
-}
-assertThat(Shell.run(node, "streams").out()).contains("$MQTT_sessions");
-}
+        try (Connection nats = nats()) {
+            assertThat(nats.jetStreamManagement().getStreamNames()).noneMatch(name -> name.startsWith("$MQTT"));
+            assertThat(nats.jetStreamManagement().getStreams())
+                    .noneMatch(info -> info.getConfiguration().getName().startsWith("$MQTT"));
+        }
+        assertThat(Shell.run(node, "streams").out()).contains("$MQTT_sessions");
+    }
 
-@Test void shouldLetAnOperatorPurgeABacklogAndKeepItsSession() throws Exception {
+    @Test
+    void shouldLetAnOperatorPurgeABacklogAndKeepItsSession() throws Exception {
         subscribed(connect(first, PERSISTENT, "purged"), "purged", 1).disconnect();
         RawMqttClient writer = connect(first, CLEAN, "");
         publish(writer, "purged", "old", 0);

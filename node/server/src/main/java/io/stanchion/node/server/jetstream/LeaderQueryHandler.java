@@ -183,7 +183,8 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
 
     /** Tools back up and restore all listed streams, and stop at the first refusal. So the internal streams are not listed. */
     private QueryReply streams(StreamReader reader, String account, ListQuery query) {
-        ListPage<StreamInfo> page = reader.list(account, query.getSubject(), false, query.getOffset(), query.getLimit());
+        ListPage<StreamInfo> page =
+                reader.list(account, query.getSubject(), false, query.getOffset(), query.getLimit());
         QueryReply.Builder reply = QueryReply.newBuilder().setTotal(page.total());
         if (query.getNamesOnly()) {
             page.items().forEach(info -> reply.addNames(info.getConfig().getName()));
