@@ -79,6 +79,8 @@ public final class CommittedConfiguration {
         if (file.isPresent()) {
             Optional<CommittedConfiguration> staged = parse(Files.readAllBytes(file.get()));
             if (staged.isPresent() && staged.get().isNewsTo(data)) {
+                // Ratis uses the configuration with the highest index, also an uncommitted one of an earlier term.
+                data.log().truncateConflictWith(staged.get().position());
                 new RaftConfigurationFile(file.get().resolveSibling(".")).write(staged.get().entry);
             }
             Files.delete(file.get());

@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import io.stanchion.platform.FileOperations;
 import io.stanchion.raftsm.store.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 record LogSegmentFile(Path path, long start, long end) {
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    private static final String OPEN_PREFIX = "log_inprogress_";
     private static final long OPEN = -1;
 
     /**
@@ -153,7 +157,7 @@ record LogSegmentFile(Path path, long start, long end) {
 
     /** Creates an open segment without entries. */
     static LogSegmentFile createOpen(Path directory, long first) throws IOException {
-        return new LogSegmentFile(Files.createFile(directory.resolve("log_inprogress_" + first)), first, OPEN);
+        return new LogSegmentFile(Files.createFile(directory.resolve(OPEN_PREFIX + first)), first, OPEN);
     }
 
     /** Appends an entry to this open segment, durably. Ratis must not be running. */
@@ -171,6 +175,27 @@ record LogSegmentFile(Path path, long start, long end) {
             file.write(frame.toByteArray());
             file.writeInt((int) checksum.getValue());
             file.getFD().sync();
+        }
+    }
+
+    /** Returns empty if this segment has no readable entry with that index. */
+    Optional<LogSegmentScanner.Frame> find(long index) throws IOException {
+        List<LogSegmentScanner.Frame> entries = new ArrayList<>();
+        readToFirstProblem((segment, entry) -> entries.add(entry));
+        return entries.stream()
+                .filter(entry -> entry.position().index() == index)
+                .findFirst();
+    }
+
+    /** Makes this last segment the open one, and removes the entry and all that follows, durably. Ratis must not be running. */
+    void truncateFrom(LogSegmentScanner.Frame entry) throws IOException {
+        Path open = path.resolveSibling(OPEN_PREFIX + start);
+        if (!isOpen()) {
+            FileOperations.rename(path, open);
+            FileOperations.syncName(open);
+        }
+        try (FileChannel file = FileChannel.open(open, StandardOpenOption.WRITE)) {
+            file.truncate(entry.begin()).force(true);
         }
     }
 

@@ -4,12 +4,14 @@ import io.stanchion.platform.FileOperations;
 import io.stanchion.platform.Platform;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.RaftPeerIds;
+import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,6 +115,33 @@ public final class RaftLogDirectory {
     private static boolean wasComplete(Path segment, LogSegmentFile.Content readable) throws IOException {
         return new LogSegmentScanner(RaftLogStartupCheck.readAll(segment))
                 .wasCompleteAt(readable.bytes(), readable.last() + 1);
+    }
+
+    /**
+     * Deletes the entry that conflicts with a committed one, and all that follow it, as a leader would (section 5.3 of the Raft paper). A crash
+     * in between leaves a valid log. Ratis must not be running.
+     */
+    void truncateConflictWith(LogPosition committed) throws IOException {
+        List<LogSegmentFile> segments = RaftLogStartupCheck.segments(RaftLogStartupCheck.requireCurrent(root));
+        int kept = (int) segments.stream()
+                .filter(segment -> segment.start() <= committed.index())
+                .count();
+        Optional<LogSegmentScanner.Frame> own =
+                kept == 0 ? Optional.empty() : segments.get(kept - 1).find(committed.index());
+        if (own.isEmpty() || own.get().position().equals(committed)) {
+            return;
+        }
+        if (identity.present().incarnations().hasMarks()) {
+            marks.store();
+        }
+        skipToTerm(committed.term());
+        marks.truncate(committed.term(), committed.index());
+        for (int last = segments.size() - 1; last >= kept; last--) {
+            Files.delete(segments.get(last).path());
+            FileOperations.syncName(segments.get(last).path());
+        }
+        segments.get(kept - 1).truncateFrom(own.get());
+        log.info("deleted the uncommitted end of the log, because the cluster has committed {}", committed.describe());
     }
 
     RaftLogWatermarks marks() {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -188,6 +189,36 @@ class DamagedLogTest {
         LogFiles.truncate(root, LogFiles.offsetOf(7));
 
         assertThat(doubtAtStart()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 7, 6, false", "2, 7, 6, true", "2, 9, 8, true", "2, 10, 9, true", "1, 7, 9, false"})
+    void shouldDeleteOnlyTheEntriesThatConflictWithARelayedConfiguration(
+            long term, long index, long last, boolean isRolled) throws IOException {
+        try (DataDirectory data = open()) {
+            LogFiles.write(data, LAST, 4, CLUSTER);
+            data.marks().confirm(1, LAST);
+        }
+        if (isRolled) {
+            Path segment = LogFiles.segment(root);
+            Files.move(segment, segment.resolveSibling("log_0-" + LAST));
+            LogSegmentFile.createOpen(RaftLogStartupCheck.requireCurrent(root), LAST + 1);
+        }
+        LogEntryProto relayed = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(LogFiles.groupOf(List.of("a", "b", "d")))
+                .build();
+
+        try (DataDirectory data = open()) {
+            CommittedConfiguration.parse(relayed.toByteArray()).orElseThrow().stage(data);
+            CommittedConfiguration.adoptStaged(data);
+        }
+
+        try (DataDirectory data = open()) {
+            assertThat(data.log().inspect().last()).isEqualTo(last);
+            assertThat(data.marks().doubt().isEmpty()).isTrue();
+        }
     }
 
     @Test

@@ -52,16 +52,23 @@ public final class LogFiles {
             }
             out.write(new byte[PREALLOCATED_BYTES]);
         }
-        RaftConfigurationProto.Builder group = RaftConfigurationProto.newBuilder();
-        members.forEach(id ->
-                group.addPeers(new GroupMember(id, id, 4300, 4301).toRaft().getRaftPeerProto()));
         Files.write(
                 current.resolve(RaftConfigurationFile.NAME),
-                LogEntryProto.newBuilder().setConfigurationEntry(group).build().toByteArray());
+                LogEntryProto.newBuilder()
+                        .setConfigurationEntry(groupOf(members))
+                        .build()
+                        .toByteArray());
         data.log().skipToTerm(1);
         data.enter(DataDirectory.Stage.MEMBER);
         data.marks().commit(new LogPosition(1, marked));
         data.log().storeMarks();
+    }
+
+    static RaftConfigurationProto groupOf(List<String> members) {
+        RaftConfigurationProto.Builder group = RaftConfigurationProto.newBuilder();
+        members.forEach(id ->
+                group.addPeers(new GroupMember(id, id, 4300, 4301).toRaft().getRaftPeerProto()));
+        return group.build();
     }
 
     static Path segment(Path root) {
