@@ -12,6 +12,10 @@ import io.stanchion.proto.command.TickProto;
  * <p>The entry needs no term, although a new leader would accept it too. This node sends proposals to another leader only after Ratis has made it
  * step down. That closes the {@link LeaderTerm} first, and a closed term takes no replies and delivers nothing.
  *
+ * <p>An answer is <i>late</i> if another pause has followed its question. It proves nothing about that pause. But a leader that stalls during
+ * every commit would never deliver, so late answers count when it has kept its term through several pauses of about that length. If it was
+ * replaced all the same, only the term in each delivery fences it.
+ *
  * <p>A pause is seen as a jump of the monotonic clock, or of the wall clock if the whole machine was suspended. A wall clock that was set
  * forward looks the same and causes one unnecessary entry. Replies to publishers need no such check, because they always follow an entry.
  * Owned by the thread {@code leader-term}.
@@ -21,6 +25,7 @@ final class PauseDetector {
             CommandProto.newBuilder().setTick(TickProto.getDefaultInstance()).build();
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    private static final int LATE_ANSWERS_MIN = 3;
 
     private final long pauseNanos;
     private final Proposer proposer;
@@ -29,6 +34,13 @@ final class PauseDetector {
     private long awakeMillis;
     private long standstills;
     private long answered;
+    private long lastCommitted;
+    private long lateAnswersInARow;
+    private long lastPauseNanos;
+
+    /** The longest pause since the last answer. */
+    private long unprovenPauseNanos;
+
     private long retryNanos = DeadlineQueue.NONE;
 
     /** @param pauseNanos a longer gap between two calls counts as a pause; must be shorter than an election timeout */
@@ -42,18 +54,25 @@ final class PauseDetector {
 
     /** To be called before each message, and often enough when there is none. */
     boolean isCertain() {
-        long now = clocks.monotonicNanos();
-        long millis = clocks.wallMillis();
-        boolean stoodStill = now - awakeNanos > pauseNanos || (millis - awakeMillis) * NANOS_PER_MILLI > pauseNanos;
-        awakeNanos = now;
-        awakeMillis = millis;
-        if (stoodStill) {
-            standstills++;
-        }
-        if (stoodStill || now >= retryNanos) {
-            ask(now);
+        detectPause();
+        if (awakeNanos >= retryNanos) {
+            ask();
         }
         return answered == standstills;
+    }
+
+    private void detectPause() {
+        long now = clocks.monotonicNanos();
+        long millis = clocks.wallMillis();
+        long gapNanos = Math.max(now - awakeNanos, (millis - awakeMillis) * NANOS_PER_MILLI);
+        awakeNanos = now;
+        awakeMillis = millis;
+        if (gapNanos > pauseNanos) {
+            lastPauseNanos = gapNanos;
+            unprovenPauseNanos = Math.max(unprovenPauseNanos, gapNanos);
+            standstills++;
+            ask();
+        }
     }
 
     /** When to repeat an unanswered probe; {@link DeadlineQueue#NONE} if no probe is in flight. */
@@ -61,16 +80,27 @@ final class PauseDetector {
         return retryNanos;
     }
 
-    private void ask(long now) {
+    private void ask() {
         long question = standstills;
-        retryNanos = now + Proposer.RETRY_NANOS;
-        proposer.propose(QUESTION, reply -> onReply(question, reply.getRefusal().getCode()));
+        retryNanos = awakeNanos + Proposer.RETRY_NANOS;
+        long afterPauseNanos = lastPauseNanos;
+        proposer.propose(
+                QUESTION,
+                reply -> onReply(question, afterPauseNanos, reply.getRefusal().getCode()));
     }
 
-    private void onReply(long question, Refusal.Code refusal) {
+    private void onReply(long question, long afterPauseNanos, Refusal.Code refusal) {
         boolean isCommitted = refusal == Refusal.Code.NONE || refusal == Refusal.Code.MARKED_BY_OPERATOR;
-        if (question == standstills && isCommitted) {
-            answered = question;
+        if (!isCommitted || question <= lastCommitted) {
+            return;
+        }
+        lastCommitted = question;
+        detectPause();
+        boolean isLate = question < standstills;
+        lateAnswersInARow = isLate && unprovenPauseNanos <= 2 * afterPauseNanos ? lateAnswersInARow + 1 : 0;
+        unprovenPauseNanos = 0;
+        if (!isLate || lateAnswersInARow >= LATE_ANSWERS_MIN) {
+            answered = standstills;
             retryNanos = DeadlineQueue.NONE;
         }
     }

@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderTermTest {
     private long subscriptions;
@@ -130,6 +132,26 @@ class LeaderTermTest {
         assertThat(received).isEmpty();
         leader.answer();
         assertThat(received).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, 1", "1300, 0"})
+    void shouldDeliverDespiteAStandstillInEveryCommitUnlessTheLastOneWasLong(long lastMillis, int delivered) {
+        LeaderFixture leader = afterTheStartOfItsTerm();
+        List<MsgProto> received = leader.subscribe("inbox");
+        leader.term.submit(List.of(deliver()));
+        leader.standStill(600 * MILLI);
+
+        for (long millis : List.of(600L, 600L, lastMillis)) {
+            assertThat(received).isEmpty();
+            int inFlight = leader.unanswered.size();
+            leader.standStill(millis * MILLI);
+            for (int i = 0; i < inFlight; i++) {
+                leader.answer();
+            }
+        }
+
+        assertThat(received).hasSize(delivered);
     }
 
     @Test
