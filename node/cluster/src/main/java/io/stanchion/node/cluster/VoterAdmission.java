@@ -382,12 +382,13 @@ public final class VoterAdmission {
      */
     private PriorMembership priorMembership() throws IOException, InterruptedException {
         int nodes = others.inFile().size() + 1;
-        Set<String> absent = new TreeSet<>(others.inFile());
+        Set<String> absent = new TreeSet<>();
         boolean hasMetCluster = false;
         boolean isUnknownToCluster = false;
         long began = System.nanoTime();
         while (!stopped.getAsBoolean()) {
             // All of them in each round: a node that was empty may have got its disk back, or have founded the cluster.
+            absent.addAll(others.inFile());
             for (String other : others.inFile()) {
                 PeerStateReply reply = peerProbe.ask(other);
                 if (reply == null) {

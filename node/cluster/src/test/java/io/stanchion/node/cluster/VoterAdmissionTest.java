@@ -13,6 +13,7 @@ import io.stanchion.raftsm.ratis.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -198,6 +199,21 @@ class VoterAdmissionTest extends MembershipFixture {
         assertThat(membership("b", "c", "d", "e").mayVote()).isTrue();
         assertThat(data.stage()).isEqualTo(DataDirectory.Stage.NEW);
         assertThat(others.calls.stream().filter("state b"::equals)).hasSize(3);
+    }
+
+    @Test
+    void shouldNotRelyOnAnEarlierAnswerOfANodeThatWasStoppedToGetItsDiskBack() throws Exception {
+        others.node("c").upAfter = 1;
+        others.onCall = () -> {
+            int rounds = Collections.frequency(others.calls, "state c");
+            if (rounds > 0) {
+                others.node("b").isUp = rounds > 2;
+                others.node("b").metDirectoryId = "an earlier life";
+                others.node("b").leader = "b";
+            }
+        };
+
+        assertThat(membership("b", "c").mayVote()).isFalse();
     }
 
     @Test
