@@ -88,6 +88,9 @@ public final class RefusedCommands {
     /** The marks up to this entry do not change any more. */
     public synchronized void beforeApply(long index) {
         begunIndex = index;
+        if (index == appliedIndex) {
+            log.info("replaying entry {}, the last one before this start", index);
+        }
     }
 
     public synchronized void onApplied() {

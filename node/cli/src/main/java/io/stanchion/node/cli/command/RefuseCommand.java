@@ -118,7 +118,7 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
         RefusalMark failed = refused.failed()
                 .orElseThrow(() -> new IOException("this node has not stopped at a command, and has reached entry "
                         + refused.appliedIndex()
-                        + "; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If the node hangs or runs out of memory at that entry at each start, also with a larger heap, use --entry "
+                        + "; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If each start logs \"replaying entry\" with that number, and then hangs or runs out of memory, also with a larger heap, use --entry "
                         + refused.appliedIndex() + " --force"));
         if (failed.getIndex() != entry
                 || failed.getCommand() != command
