@@ -26,6 +26,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,90 +35,80 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WrongClockIT {
     private static final long YEAR_DAYS = 365;
 
+    @AutoClose
+    private ProcessCluster cluster;
+
+    @AutoClose
+    private Connection client;
+
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void shouldFollowAMajorityOfTheClocksBackAndForwardWithoutARestart(int size) throws Exception {
-        ClusterRequirements needs =
-                ClusterRequirements.of(Part.LIBC, Part.JETSTREAM).ofSize(size);
-        needs.skipReason().ifPresent(Assumptions::abort);
-        try (ProcessCluster cluster = ProcessCluster.startFor(needs, ClusterVariant.PLAIN)) {
-            Connection client =
-                    Connections.open("client", cluster.urlsFrom(cluster.nodes().get(0)));
-            try {
-                JetStreamManagement streams = client.jetStreamManagement(
-                        JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
-                streams.addStream(StreamConfiguration.builder()
-                        .name("S")
-                        .subjects("s")
-                        .maxAge(Duration.ofHours(1))
-                        .build());
-                assertThat(daysAhead(streams)).isZero();
-                if (size > 1) {
-                    electWithAWrongClock(cluster);
-                    assertThat(daysAhead(streams)).isZero();
-                }
-
-                setClocks(cluster, cluster.nodes(), -YEAR_DAYS);
-                await().until(() -> daysAhead(streams) == -YEAR_DAYS);
-                assertThat(cluster.nodes())
-                        .anyMatch(node -> node.monitor().health().contains("was set back"));
-
-                setClocks(cluster, cluster.nodes(), 0);
-                await().until(() -> daysAhead(streams) == 0);
-                assertThat(streams.getStreamInfo("S").getStreamState().getFirstSequence())
-                        .isEqualTo(1);
-                assertThat(cluster.nodes())
-                        .noneMatch(node -> node.monitor().health().contains("clock"));
-            } finally {
-                client.close();
-            }
+        JetStreamManagement streams = start(size);
+        streams.addStream(StreamConfiguration.builder()
+                .name("S")
+                .subjects("s")
+                .maxAge(Duration.ofHours(1))
+                .build());
+        assertThat(daysAhead(streams)).isZero();
+        if (size > 1) {
+            electWithAWrongClock();
+            assertThat(daysAhead(streams)).isZero();
         }
+
+        setClocks(cluster.nodes(), -YEAR_DAYS);
+        await().until(() -> daysAhead(streams) == -YEAR_DAYS);
+        assertThat(cluster.nodes()).anyMatch(node -> node.monitor().health().contains("was set back"));
+
+        setClocks(cluster.nodes(), 0);
+        await().until(() -> daysAhead(streams) == 0);
+        assertThat(streams.getStreamInfo("S").getStreamState().getFirstSequence())
+                .isEqualTo(1);
+        assertThat(cluster.nodes()).noneMatch(node -> node.monitor().health().contains("clock"));
     }
 
     @Test
     void shouldKeepTomorrowInTheFutureAfterOneStartWithAClockAYearAhead() throws Exception {
-        ClusterRequirements needs =
-                ClusterRequirements.of(Part.LIBC, Part.JETSTREAM).ofSize(1);
-        needs.skipReason().ifPresent(Assumptions::abort);
-        try (ProcessCluster cluster = ProcessCluster.startFor(needs, ClusterVariant.PLAIN)) {
-            Connection client =
-                    Connections.open("client", cluster.urlsFrom(cluster.nodes().get(0)));
-            try {
-                JetStreamManagement streams = client.jetStreamManagement(
-                        JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
-                streams.addStream(StreamConfiguration.builder()
-                        .name("S")
-                        .subjects("s", "schedule.*", "target.*")
-                        .allowMessageSchedules()
-                        .build());
-                restartWithClock(cluster, YEAR_DAYS);
-                assertThat(daysAhead(streams)).isEqualTo(YEAR_DAYS);
+        JetStreamManagement streams = start(1);
+        streams.addStream(StreamConfiguration.builder()
+                .name("S")
+                .subjects("s", "schedule.*", "target.*")
+                .allowMessageSchedules()
+                .build());
+        restartWithClock(YEAR_DAYS);
+        assertThat(daysAhead(streams)).isEqualTo(YEAR_DAYS);
 
-                restartWithClock(cluster, 0);
+        restartWithClock(0);
 
-                assertThat(daysAhead(streams)).isZero();
-                ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
-                ConsumerConfiguration paused = ConsumerConfiguration.builder()
-                        .durable("C")
-                        .pauseUntil(now.plusDays(1))
-                        .build();
-                assertThat(streams.addOrUpdateConsumer("S", paused).getPaused()).isTrue();
-                schedule(streams, "tomorrow", now.plusDays(1));
-                schedule(streams, "soon", now.plusSeconds(1));
-                await().ignoreException(JetStreamApiException.class)
-                        .until(() -> streams.getLastMessage("S", "target.soon") != null);
-                assertThatThrownBy(() -> streams.getLastMessage("S", "target.tomorrow"))
-                        .hasMessageContaining("no message found");
-            } finally {
-                client.close();
-            }
-        }
+        assertThat(daysAhead(streams)).isZero();
+        ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+        ConsumerConfiguration paused = ConsumerConfiguration.builder()
+                .durable("C")
+                .pauseUntil(now.plusDays(1))
+                .build();
+        assertThat(streams.addOrUpdateConsumer("S", paused).getPaused()).isTrue();
+        schedule(streams, "tomorrow", now.plusDays(1));
+        schedule(streams, "soon", now.plusSeconds(1));
+        await().ignoreException(JetStreamApiException.class)
+                .until(() -> streams.getLastMessage("S", "target.soon") != null);
+        assertThatThrownBy(() -> streams.getLastMessage("S", "target.tomorrow"))
+                .hasMessageContaining("no message found");
     }
 
-    private static void restartWithClock(ProcessCluster cluster, long days) {
+    private JetStreamManagement start(int size) throws Exception {
+        ClusterRequirements needs =
+                ClusterRequirements.of(Part.LIBC, Part.JETSTREAM).ofSize(size);
+        needs.skipReason().ifPresent(Assumptions::abort);
+        cluster = ProcessCluster.startFor(needs, ClusterVariant.PLAIN);
+        client = Connections.open("client", cluster.urlsFrom(cluster.nodes().get(0)));
+        return client.jetStreamManagement(
+                JetStreamOptions.builder().requestTimeout(TIMEOUT).build());
+    }
+
+    private void restartWithClock(long days) {
         NodeProcess node = cluster.nodes().get(0);
         node.kill();
-        setClocks(cluster, List.of(node), days);
+        setClocks(List.of(node), days);
         node.start();
         node.awaitReady(TIMEOUT);
     }
@@ -129,15 +120,15 @@ class WrongClockIT {
         streams.jetStream().publish("schedule." + name, headers, new byte[0]);
     }
 
-    private static void electWithAWrongClock(ProcessCluster cluster) {
+    private void electWithAWrongClock() {
         NodeProcess wrong = cluster.followersOf(cluster.awaitLeader(TIMEOUT)).get(0);
-        setClocks(cluster, List.of(wrong), YEAR_DAYS);
+        setClocks(List.of(wrong), YEAR_DAYS);
         await().until(() -> wrong.monitor().health().contains("ahead of the clocks of the majority"));
         assertThat(wrong.monitor().metric("stanchion_clock_warning")).hasValue(1);
         await().until(() -> cluster.tryTransferLeadership(wrong, refusal -> {}));
     }
 
-    private static void setClocks(ProcessCluster cluster, List<NodeProcess> nodes, long days) {
+    private void setClocks(List<NodeProcess> nodes, long days) {
         nodes.forEach(
                 node -> cluster.libc().setClock(node, Duration.ofDays(days).toMillis()));
     }
