@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.correction;
 
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import java.util.concurrent.atomic.AtomicLong;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +26,9 @@ public final class FollowerSafetyGuard {
     /** Completes when all appends so far have ended, successfully or not. Guarded by {@link #order}. */
     private CompletableFuture<Void> appended = CompletableFuture.completedFuture(null);
 
+    /** The index in the notification whose snapshot is not installed yet; otherwise -1. The field of Ratis, from the first notification on. */
+    private volatile AtomicLong installIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
     /** @param server has the properties of {@link RatisRequirements#configure} */
     public FollowerSafetyGuard(RaftServer server) {
         this.server = server;
@@ -38,7 +43,8 @@ public final class FollowerSafetyGuard {
      */
     public CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer.Division division, AppendEntriesRequestProto received) throws IOException {
-        AppendEntriesRequestProto request = withSafeCommitIndex(received);
+        continueInstall(division, received);
+AppendEntriesRequestProto request = withSafeCommitIndex(received);
         if (request.getEntriesCount() == 0) {
             return server.appendEntriesAsync(request);
         }
@@ -49,6 +55,21 @@ public final class FollowerSafetyGuard {
             return appended.thenCompose(done -> reply).thenCompose(ready -> confirm(division, request, ready));
         } finally {
             order.unlock();
+        }
+    }
+
+    /**
+     * Ratis refuses entries from the start of a download until a further notification installs the snapshot. A new leader whose log is long
+     * enough never sends one. So its appends count as notifications. A snapshot holds committed entries only, and is valid under any leader.
+     */
+    private void continueInstall(RaftServer.Division division, AppendEntriesRequestProto append) throws IOException {
+        long index = installIndex.get();
+        if (index != RaftLog.INVALID_LOG_INDEX) {
+            InstallSnapshotRequestProto notification = InstallSnapshotRequestProto.newBuilder()
+                    .setServerRequest(append.getServerRequest())
+                    .setLeaderTerm(append.getLeaderTerm())
+                    .build();
+            installSnapshot(division, withIndexAtLeast(index, notification));
         }
     }
 
@@ -119,8 +140,25 @@ public final class FollowerSafetyGuard {
                 return server.installSnapshot(withoutConfiguration(request));
             }
             checkFollower(division);
-            return server.installSnapshot(isOvertaken(division, request) ? withoutConfiguration(request) : request);
+            installIndex = installIndexOf(division);
+ InstallSnapshotRequestProto eligible = withIndexAtLeast(installIndex.get(), request);
+ return server.installSnapshot(isOvertaken(division, eligible) ? withoutConfiguration(eligible) : eligible); } }
+
+    private static AtomicLong installIndexOf(RaftServer.Division division) {
+        try {
+            Object handler = PrivateFields.read(division, "snapshotInstallationHandler");
+            return (AtomicLong) PrivateFields.read(handler, "inProgressInstallSnapshotIndex");
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot follow the snapshot downloads of this version of Ratis", e);
         }
+    }
+
+    /** Ratis throws if a notification names a lower index than the one that began the download. That of a new leader can. */
+    private static InstallSnapshotRequestProto withIndexAtLeast(long index, InstallSnapshotRequestProto request) {
+        InstallSnapshotRequestProto.Builder raised = request.toBuilder();
+        TermIndexProto.Builder first = raised.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
+        first.setIndex(Math.max(index, first.getIndex()));
+        return raised.build();
     }
 
     /** Whether the log has a later configuration of the same leader: the notification was delayed on an old connection. */

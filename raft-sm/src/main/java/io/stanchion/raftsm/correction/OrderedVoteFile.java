@@ -24,9 +24,7 @@ public final class OrderedVoteFile implements RaftStorageMetadataFile {
     public static void install(RaftServer.Division division) {
         RaftStorage storage = division.getRaftStorage();
         try {
-            Field field = division.getRaftLog().getClass().getDeclaredField("storage");
-            field.setAccessible(true);
-            field.set(division.getRaftLog(), new Storage(storage, new OrderedVoteFile(storage.getMetadataFile())));
+            PrivateFields.write(division.getRaftLog(), "storage", new Storage(storage, new OrderedVoteFile(storage.getMetadataFile())));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot order the votes of this version of Ratis", e);
         }

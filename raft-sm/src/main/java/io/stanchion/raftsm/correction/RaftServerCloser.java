@@ -43,11 +43,11 @@ public final class RaftServerCloser {
     private static void stopFailedUpdaters(RaftServer server) {
         try {
             for (RaftGroupId group : server.getGroupIds()) {
-                Object serverState = read(server.getDivision(group), "state");
-                MemoizedSupplier<?> updater = (MemoizedSupplier<?>) read(serverState, "stateMachineUpdater");
+                Object serverState = PrivateFields.read(server.getDivision(group), "state");
+                MemoizedSupplier<?> updater = (MemoizedSupplier<?>) PrivateFields.read(serverState, "stateMachineUpdater");
                 if (updater.isInitialized()
-                        && read(updater.get(), "state").toString().equals("EXCEPTION")) {
-                    ((AtomicReference<Long>) read(updater.get(), "stopIndex")).set(RaftLog.INVALID_LOG_INDEX);
+                        && PrivateFields.read(updater.get(), "state").toString().equals("EXCEPTION")) {
+                    ((AtomicReference<Long>) PrivateFields.read(updater.get(), "stopIndex")).set(RaftLog.INVALID_LOG_INDEX);
                 }
             }
         } catch (IOException e) {
@@ -58,9 +58,4 @@ public final class RaftServerCloser {
         }
     }
 
-    private static Object read(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
-    }
 }

@@ -35,20 +35,15 @@ public final class ScaledTimeouts implements DivisionProperties {
     public static ScaledTimeouts install(RaftServer.Division division, IntSupplier factor) {
         try {
             AtomicBoolean isFirstElection =
-                    (AtomicBoolean) field(division, "firstElectionSinceStartup").get(division);
+                    (AtomicBoolean) PrivateFields.read(division, "firstElectionSinceStartup");
             ScaledTimeouts scaled = new ScaledTimeouts(division.properties(), factor, isFirstElection);
-            field(division, "divisionProperties").set(division, scaled);
+            PrivateFields.write(division, "divisionProperties", scaled);
             return scaled;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot change the election timeouts of this version of Ratis", e);
         }
     }
 
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
-    }
 
     /** Makes Ratis use these timeouts, instead of the fixed ones for the first election after a start. */
     public void endFirstElection() {

@@ -66,7 +66,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     private final ReplicaSetup setup;
     private final CheckpointStaging area;
-    private final CheckpointInstaller installer;
+    private final CheckpointDownloader downloader;
     private final LogClock clock;
     private final EntryCipher cipher;
     private final PurgedSegmentReclaimer purged = new PurgedSegmentReclaimer();
@@ -102,7 +102,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     public StanchionStateMachine(ReplicaSetup setup) {
         this.setup = setup;
         area = Store.checkpointStaging(setup.directory(), setup.encryption());
-        installer = new CheckpointInstaller(area, setup.checkpoints(), setup.role(), setup.nanoTime());
+        downloader = new CheckpointDownloader(area, setup.checkpoints(), setup.role());
         cipher = new EntryCipher(setup.encryption());
         clock = new LogClock(setup.clock(), setup.nanoTime(), log::warn);
     }
@@ -157,7 +157,6 @@ public final class StanchionStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         assert applyThread.isCurrent();
-        installer.onInstall();
         try {
             Replica old = replica;
             replica = null;
@@ -176,7 +175,7 @@ public final class StanchionStateMachine extends BaseStateMachine {
     public void close() throws IOException {
         closeLock.lock();
         try (purged) {
-            installer.close();
+            downloader.close();
             Replica old = replica;
             replica = null;
             if (old != null) {
@@ -363,15 +362,11 @@ public final class StanchionStateMachine extends BaseStateMachine {
         if (leader.isEmpty() || leader.equals(RaftPeerIds.nodeId(role.getSelf()))) {
             return CompletableFuture.failedFuture(new IOException("no leader to pull a checkpoint from"));
         }
-        return installer
+        return downloader
                 .pull(leader, firstInLog.getIndex() - 1)
                 .thenApply(position -> TermIndex.valueOf(position.term(), position.index()));
     }
 
-    /** Whether a downloaded checkpoint can only be installed by a restart of this node. Any thread. */
-    public boolean isInstallOverdue() {
-        return installer.isOverdue();
-    }
 
     // Role
 

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.correction;
 
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -171,6 +173,26 @@ class CorrectionsIT extends RatisTestBase {
         follower.installSnapshot(division, notification("b", 1000, configuration(1000, 1, "abcde")));
 
         assertThat(configuration()).isEqualTo("1 abcde");
+    }
+
+    @Test
+    void shouldContinueADownloadUnderANewLeaderWhoseLogBeginsEarlier() throws Exception {
+        download = new CompletableFuture<>();
+        follower.installSnapshot(division, notification("a", 1, configuration(1, 0, "abc")));
+        InstallSnapshotRequestProto.Builder earlier = notification("b", 2, configuration(1, 0, "abc")).toBuilder();
+        earlier.getNotificationBuilder().setFirstAvailableTermIndex(position(1, 5));
+
+        assertThat(follower.installSnapshot(division, earlier.build()).getResult()).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
+    }
+
+    @Test
+    void shouldAcceptTheEntriesOfANewLeaderAfterAFailedDownload() throws Exception {
+        download = new CompletableFuture<>();
+        follower.installSnapshot(division, notification("a", 1, configuration(1, 0, "abc")));
+        download.completeExceptionally(new IOException("the leader has died"));
+        download = new CompletableFuture<>();
+
+        append(request("b", 2, configuration(1, 0, "abc")));
     }
 
     @Test

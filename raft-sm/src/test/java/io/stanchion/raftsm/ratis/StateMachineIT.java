@@ -357,7 +357,7 @@ class StateMachineIT {
 
     /** Ratis' follower takes no entries before the leader has asked again; a new one whose log is long enough never asks. */
     @Test
-    void shouldSayThatAPulledCheckpointIsLeftLyingByANewLeaderWhichHasTheEntries() throws Exception {
+    void shouldInstallAPulledCheckpointUnderANewLeaderWhichHasTheEntries() throws Exception {
         try (TestGroup group = new TestGroup(directory, 3, TestGroup.KEEP_NOTHING)) {
             TestNode leader = group.awaitLeader();
             TestNode follower = group.nodes().stream()
@@ -378,11 +378,9 @@ class StateMachineIT {
             group.onPulled = () -> group.end(leader);
             group.start(follower);
             await("the checkpoint").until(() -> group.pulls.get() > 0 && !leader.isLeading());
-            assertThat(follower.machine().isInstallOverdue()).isFalse();
-            await("the time that an installation may take").until(() -> {
-                group.pass(SECONDS.toNanos(1));
-                return follower.machine().isInstallOverdue();
-            });
+            publish(group, 5);
+group.awaitApplied(follower, group.awaitLeader().machine().appliedIndex());
+assertThat(follower.machine().digest()).isEqualTo(group.awaitLeader().machine().digest());
         }
     }
 

@@ -16,16 +16,13 @@ public final class HealthCheck {
     private final ClusterRebuilder rebuilder;
     private final Supplier<String> clientsReason;
     private final Supplier<String> publishRefusal;
-    private final BooleanSupplier isInstallOverdue;
     private final NodeEventListener events;
     private volatile boolean retiring;
     private long notRunningSeconds;
-    private boolean restarting;
 
     /**
      * @param clientsReason a reason outside the replica why clients are not served; empty if there is none
      * @param publishRefusal why clients that are served can't publish; empty if they can
-     * @param isInstallOverdue whether a downloaded checkpoint was never installed, because the leader changed meanwhile
      */
     public HealthCheck(
             boolean isStandalone,
@@ -35,7 +32,6 @@ public final class HealthCheck {
             ClusterRebuilder rebuilder,
             Supplier<String> clientsReason,
             Supplier<String> publishRefusal,
-            BooleanSupplier isInstallOverdue,
             NodeEventListener events) {
         this.isStandalone = isStandalone;
         this.raft = raft;
@@ -44,7 +40,6 @@ public final class HealthCheck {
         this.rebuilder = rebuilder;
         this.clientsReason = clientsReason;
         this.publishRefusal = publishRefusal;
-        this.isInstallOverdue = isInstallOverdue;
         this.events = events;
     }
 
@@ -103,10 +98,6 @@ public final class HealthCheck {
 
     /** Exits the process when the replica has stopped unexpectedly, so that a supervisor can restart it. To be called once a second. */
     public void checkReplicaRunning() {
-        if (isInstallOverdue.getAsBoolean() && !restarting) {
-            restarting = true;
-            events.onRestart("the leader was replaced while a checkpoint was pulled");
-        }
         if (raft.isRunning() || membership.isNonMember()) {
             notRunningSeconds = 0;
         } else if (++notRunningSeconds == NOT_RUNNING_SECONDS_MAX) {

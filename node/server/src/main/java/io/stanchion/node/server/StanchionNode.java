@@ -134,7 +134,6 @@ public final class StanchionNode implements AutoCloseable {
                 member.rebuilder(),
                 clients::notReadyReason,
                 clients::publishRefusal,
-                replica.machine()::isInstallOverdue,
                 events);
         this.admin = clients.adminParts()
                 .newService(

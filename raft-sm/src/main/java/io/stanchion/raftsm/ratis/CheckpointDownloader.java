@@ -17,30 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads checkpoints on the thread {@code checkpoint-pull}, because that may take minutes, and checks that Ratis
- * installs them. Thread-safe.
+ * Downloads checkpoints on the thread {@code checkpoint-pull}, because that may take minutes. Thread-safe.
  */
-final class CheckpointInstaller implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(CheckpointInstaller.class);
+final class CheckpointDownloader implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CheckpointDownloader.class);
 
-    /** Ratis uses a checkpoint when the leader asks once more, and a leader asks several times a second. */
-    private static final long INSTALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final CheckpointStaging area;
     private final CheckpointSource source;
     private final RoleListener role;
-    private final LongSupplier nanoTime;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), Threads.daemons("checkpoint-pull"));
 
-    /** When a pulled checkpoint should be in use at the latest; empty if none waits. */
-    private volatile OptionalLong installDue = OptionalLong.empty();
 
-    CheckpointInstaller(CheckpointStaging area, CheckpointSource source, RoleListener role, LongSupplier nanoTime) {
+    CheckpointDownloader(CheckpointStaging area, CheckpointSource source, RoleListener role) {
         this.area = area;
         this.source = source;
         this.role = role;
-        this.nanoTime = nanoTime;
     }
 
     /**
@@ -68,24 +61,10 @@ final class CheckpointInstaller implements AutoCloseable {
         LogPosition announced = source.pull(leaderNodeId, atLeastIndex, area.newIncoming());
         LogPosition accepted = area.accept(announced, atLeastIndex);
         log.info("pulled a checkpoint at term {} index {}", accepted.term(), accepted.index());
-        installDue = OptionalLong.of(nanoTime.getAsLong() + INSTALL_NANOS_MAX);
         return accepted;
     }
 
-    /** Called when Ratis installs the downloaded checkpoint. */
-    void onInstall() {
-        installDue = OptionalLong.empty();
-    }
 
-    /**
-     * Whether Ratis has failed to install a downloaded checkpoint in time. If a new leader has a log that is long
-     * enough, it never requests the installation, and Ratis accepts no entries from it either. The only remedy is a
-     * restart of this node, which installs the checkpoint.
-     */
-    boolean isOverdue() {
-        OptionalLong due = installDue;
-        return due.isPresent() && nanoTime.getAsLong() - due.getAsLong() >= 0;
-    }
 
     /** Interrupts a running download. Its files are deleted before the next download. */
     @Override
