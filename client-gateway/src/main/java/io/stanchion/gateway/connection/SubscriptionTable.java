@@ -113,7 +113,7 @@ final class SubscriptionTable implements SubscriptionOwner {
     }
 
     /** The lowest of the limits for all clients, for those of the account, and for this client. */
-    private long subscriptionsMax() {
+    long subscriptionsMax() {
         long ofAll = limits.subscriptionsMax() > 0 ? limits.subscriptionsMax() : Long.MAX_VALUE;
         long own = authorizer.limits().subscriptions();
         long ofClient = own < 0 ? Long.MAX_VALUE : own;

@@ -42,6 +42,9 @@ public interface MqttTransport {
     /** Logs a violation if the answer is no. */
     boolean maySubscribe(Subject pattern);
 
+/** How many subscriptions the connection may have in the router. */
+long subscriptionsMax();
+
     /** Returns false if a limit is reached. Messages arrive at {@link SessionSubscriptions#onRouted}. A sid that is in use keeps its subscription. */
     boolean trySubscribe(Subject pattern, Subject sid);
 

@@ -111,16 +111,16 @@ public final class SessionClaim {
 
     /**
      * Knowing a client ID gives no right to the session of another user. But a refusal would let the first user of an ID lock all others out. So
-     * a user without that right gets a separate session.
+     * a user without that right gets a separate session, and so does a user whose limits the session exceeds.
      */
     private StoredSession choose(StoredSession shared, StoredSession separate) {
         if (separate.exists() || !mayUseClientId()) {
             return separate;
-        } else if (!shared.exists() || mayTakeOver()) {
+        } else if (!shared.exists() || (mayTakeOver() && SessionSubscriptions.fit(context, shared.record()))) {
             return shared;
         }
         context.client.warn("another user has a session with the client ID " + GoQuote.quote(request.clientId)
-                + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids");
+                + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
         return separate;
     }
 

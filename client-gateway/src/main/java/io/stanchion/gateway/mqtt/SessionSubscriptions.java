@@ -82,6 +82,20 @@ public final class SessionSubscriptions {
         return FILTER_BYTES + 2L * patternBytes;
     }
 
+    /** Whether the connection can have all subscriptions of the session, by their number and by their memory. */
+    static boolean fit(SessionContext context, SessionRecord record) {
+        long inRouter = record.getFiltersList().stream()
+                .map(filter -> Subject.ofBytes(filter.getPattern().toByteArray()))
+                .mapToLong(pattern -> Topics.parentOf(pattern) == null ? 1 : 2)
+                .sum();
+        long bytes = MqttSession.heapBytes(record) + inRouter * READER_BYTES;
+        if (inRouter > context.client.subscriptionsMax() || !context.tryGrow(bytes)) {
+            return false;
+        }
+        context.shrink(bytes);
+        return true;
+    }
+
     void addTo(SessionRecord.Builder record) {
         record.setLastConsumer(lastConsumer);
         for (MqttSubscription each : byPattern.values()) {

@@ -46,8 +46,16 @@ class MqttSessionTest {
         assertThat(mqtt.router.limitCounters().count(Limit.MQTT_BUFFER)).isOne();
     }
 
-    @Test
-    void shouldCommitBeforeQos2ButNotBeforeQos1() {
+    @ParameterizedTest
+@CsvSource({"0, false", "1, true"})
+void shouldTakeTheSessionOfAnotherUserOnlyIfItsSubscriptionsAreWithinTheLimit(long limit, boolean isTaken) {
+mqtt.user = "successor";
+mqtt.subscriptionsMax = limit;
+
+assertThat(mqtt.claim(PERSISTENT).getId().equals(mqtt.stored.getId())).isEqualTo(isTaken);
+}
+
+@Test void shouldCommitBeforeQos2ButNotBeforeQos1() {
         receiveMessage10();
         mqtt.deliver(2, 11, 1);
         assertThat(mqtt.log.streamPublications).isEmpty();

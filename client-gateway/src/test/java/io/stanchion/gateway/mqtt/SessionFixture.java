@@ -59,6 +59,8 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     MqttSession session;
     SessionException.Kind closedAs;
     int lastPacketId;
+String user = "";
+long subscriptionsMax = Long.MAX_VALUE;
 
     final Router router = new Router();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -147,7 +149,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     @Override
     public PublishingClient publisher() {
-        return new StubSender("", Permissions.ALL, 1);
+        return new StubSender(user, Permissions.ALL, 1);
     }
 
     @Override
@@ -208,8 +210,9 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
         return true;
     }
 
-    @Override
-    public boolean trySubscribe(Subject pattern, Subject sid) {
+    @Override public long subscriptionsMax() { return subscriptionsMax; }
+
+@Override public boolean trySubscribe(Subject pattern, Subject sid) {
         return true;
     }
 
@@ -287,7 +290,9 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     @Override
     public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
-        QueryReply.Builder read = QueryReply.newBuilder().setMessage(messageOf(stored.toByteString()));
+        QueryReply.Builder read = QueryReply.newBuilder();
+if (!request.toString().contains(StoredSession.keyOf("device", user))) { // the user has no separate session
+read.setMessage(messageOf(stored.toByteString())); }
         onReply.accept(LeaderReply.newBuilder().setRead(read).build());
     }
 
