@@ -1,5 +1,6 @@
 package io.stanchion.node.storage;
 
+import java.nio.file.Files;
 import io.stanchion.proto.mark.RefusalMark;
 import io.stanchion.proto.mark.RefusalMarks;
 import io.stanchion.proto.mark.RefusedCommandsRecord;
@@ -32,6 +33,9 @@ public final class RefusedCommands {
     /** A candidate learns this node's proposals when this node asks for votes. A node whose log is in doubt may never ask. */
     private static final int POSTPONED_VOTES_MAX = 20;
 
+    /** An empty file that exists while a start applies the entry at which the last process has ended. */
+    static final String REPLAY_MARKER = RefusedCommandsFile.NAME + ".replaying";
+
     private final Path root;
     private volatile RefusalMarks decided = RefusalMarks.getDefaultInstance();
     private RefusedCommandsRecord stored = RefusedCommandsRecord.getDefaultInstance();
@@ -45,7 +49,8 @@ public final class RefusedCommands {
     /** The last entry that this process has begun to apply. */
     private long begunIndex = -1;
 
-    private long leaderTerm;
+    private boolean isReplayingLast;
+private long leaderTerm;
     private int postponedVotes;
     private long campaignTerm;
 
@@ -59,6 +64,7 @@ public final class RefusedCommands {
     /** @param committedIndex the last entry that an earlier process has begun to apply */
     public synchronized void load(long committedIndex) throws IOException {
         use(RefusedCommandsFile.read(root));
+isReplayingLast = Files.exists(root.resolve(REPLAY_MARKER));
         appliedIndex = stored.hasFailed() && !stored.getAppliedBefore()
                 ? Math.min(committedIndex, stored.getFailed().getIndex() - 1)
                 : committedIndex;
@@ -88,13 +94,26 @@ public final class RefusedCommands {
     /** The marks up to this entry do not change any more. */
     public synchronized void beforeApply(long index) {
         begunIndex = index;
-        if (index == appliedIndex) {
-            log.info("replaying entry {}, the last one before this start", index);
+        if (index == appliedIndex) { setReplayingLast(true); } }
+
+    /** Needs no fsync, because it only has to outlast the process. */
+    private void setReplayingLast(boolean isReplaying) {
+        isReplayingLast = isReplaying;
+        Path marker = root.resolve(REPLAY_MARKER);
+        try {
+            if (isReplaying) {
+                Files.write(marker, new byte[0]);
+            } else {
+                Files.deleteIfExists(marker);
+            }
+        } catch (IOException e) {
+            log.warn("could not update {}: {}", marker, e.toString());
         }
     }
 
     public synchronized void onApplied() {
-        appliedIndex = Math.max(appliedIndex, begunIndex);
+        if (isReplayingLast && begunIndex >= appliedIndex) { setReplayingLast(false); }
+appliedIndex = Math.max(appliedIndex, begunIndex);
         if (stored.hasFailed() && stored.getFailed().getIndex() <= begunIndex) {
             try {
                 store(stored.toBuilder().clearFailed().clearAppliedBefore().clearProposed());
@@ -230,6 +249,14 @@ public final class RefusedCommands {
     /** The last entry that this node has ever applied. */
     public synchronized long appliedIndex() {
         return appliedIndex;
+    }
+
+    /**
+     * Whether two processes have ended at entry {@link #appliedIndex} without recording a failure. That happens if apply runs out of memory, or
+     * hangs and is killed. A single crash proves nothing about the entry.
+     */
+    public synchronized boolean isStuckAtLastEntry() {
+        return isReplayingLast && !stored.hasFailed();
     }
 
     /** The command at which this node has stopped. */

@@ -114,6 +114,20 @@ final class RefusedCommandsTest {
     }
 
     @Test
+    void shouldBlameTheLastEntryOnlyIfAFurtherStartHasEndedInIt() throws IOException {
+        start("a", 10).beforeApply(9);
+        assertThat(start("a", 10).isStuckAtLastEntry()).isFalse();
+
+        start("a", 10).beforeApply(10);
+        assertThat(start("a", 10).isStuckAtLastEntry()).isTrue();
+
+        RefusedCommands withLargerHeap = start("a", 10);
+        withLargerHeap.beforeApply(10);
+        withLargerHeap.onApplied();
+        assertThat(start("a", 10).isStuckAtLastEntry()).isFalse();
+    }
+
+    @Test
     void shouldNotStartWithAChangedFile() throws IOException {
         marked("a");
         Path file = directory.resolve("a").resolve(RefusedCommandsFile.NAME);

@@ -54,7 +54,7 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "Marks a command that this node has applied before, or the last entry of a node that has ended without a fatal line. Acknowledged messages may be lost.")
+                    "Marks a command that this node has applied before, or the entry at which a node has ended twice without a fatal line. Acknowledged messages may be lost.")
     private boolean isForced;
 
     @Option(
@@ -69,9 +69,8 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
         try (StoppedNode node =
                 new StoppedNode(directory, "a running node needs no mark, it learns the marks from the others")) {
             RefusedCommands refused = node.readRefusedCommands();
-            // A process that runs out of memory, or hangs and is killed, records no failure.
             boolean isUnrecorded = isForced
-                    && refused.failed().isEmpty()
+                    && refused.isStuckAtLastEntry()
                     && command == 0
                     && entry == node.lastBegunEntry().getIndex();
             if (!isUnrecorded) {
@@ -115,11 +114,11 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private void requireFailed(RefusedCommands refused) throws IOException {
-        RefusalMark failed = refused.failed()
-                .orElseThrow(() -> new IOException("this node has not stopped at a command, and has reached entry "
-                        + refused.appliedIndex()
-                        + "; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If each start logs \"replaying entry\" with that number, and then hangs or runs out of memory, also with a larger heap, use --entry "
-                        + refused.appliedIndex() + " --force"));
+        if (refused.isStuckAtLastEntry()) {
+ throw new IOException("this node has ended twice at entry " + refused.appliedIndex() + " without a fatal line; if a larger heap does not help, give up all its commands with --entry " + refused.appliedIndex() + " --force");
+ }
+ RefusalMark failed = refused.failed()
+                .orElseThrow(() -> new IOException("this node has not stopped at a command; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If this node has hung or run out of memory, start it once more: that shows whether an entry is the cause"));
         if (failed.getIndex() != entry
                 || failed.getCommand() != command
                 || (entry <= refused.appliedIndex() && !isForced)) {
