@@ -182,9 +182,18 @@ final class MqttConnection implements MqttTransport {
         return isPermitted;
     }
 
-    @Override public long subscriptionsMax() { return subscriptions.subscriptionsMax(); }
+    @Override
+    public long subscriptionsMax() {
+        return subscriptions.subscriptionsMax();
+    }
 
-@Override public boolean trySubscribe(Subject pattern, Subject sid) {
+    @Override
+    public long subscriptionBytes(Subject pattern, Subject sid) {
+        return subscriptions.memoryBytes(pattern, null, sid);
+    }
+
+    @Override
+    public boolean trySubscribe(Subject pattern, Subject sid) {
         return subscriptions.contains(sid)
                 || (subscriptions.refusalOf(pattern, null) == null
                         && subscriptions.tryAdd(pattern, null, sid, publisher().user()));

@@ -187,7 +187,7 @@ final class SubscriptionTable implements SubscriptionOwner {
         return true;
     }
 
-    private long memoryBytes(Subject pattern, @Nullable Subject group, Subject sid) {
+    long memoryBytes(Subject pattern, @Nullable Subject group, Subject sid) {
         long bytes = SubscriptionHeapCost.local(pattern, group, sid);
         for (Subject imported : authorizer.account().importedPatterns(pattern)) {
             bytes += SubscriptionHeapCost.local(imported, group, sid);

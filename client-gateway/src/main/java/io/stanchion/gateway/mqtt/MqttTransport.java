@@ -42,8 +42,11 @@ public interface MqttTransport {
     /** Logs a violation if the answer is no. */
     boolean maySubscribe(Subject pattern);
 
-/** How many subscriptions the connection may have in the router. */
-long subscriptionsMax();
+    /** How many subscriptions the connection may have in the router. */
+    long subscriptionsMax();
+
+    /** The memory that {@link #trySubscribe} would charge. */
+    long subscriptionBytes(Subject pattern, Subject sid);
 
     /** Returns false if a limit is reached. Messages arrive at {@link SessionSubscriptions#onRouted}. A sid that is in use keeps its subscription. */
     boolean trySubscribe(Subject pattern, Subject sid);

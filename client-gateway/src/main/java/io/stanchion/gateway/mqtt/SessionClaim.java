@@ -116,11 +116,12 @@ public final class SessionClaim {
     private StoredSession choose(StoredSession shared, StoredSession separate) {
         if (separate.exists() || !mayUseClientId()) {
             return separate;
-        } else if (!shared.exists() || (mayTakeOver() && SessionSubscriptions.fit(context, shared.record()))) {
+        } else if (!shared.exists() || (mayTakeOver() && fits(shared))) {
             return shared;
         }
-        context.client.warn("another user has a session with the client ID " + GoQuote.quote(request.clientId)
-                + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
+        context.client.warn(
+                "another user has a session with the client ID " + GoQuote.quote(request.clientId)
+                        + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
         return separate;
     }
 
@@ -137,6 +138,14 @@ public final class SessionClaim {
         return !client.login().isRestricted() || (assigned != null && assigned.assignClientId(request.clientId));
     }
 
+    private boolean fits(StoredSession found) {
+        return !resumes(found) || SessionSubscriptions.fit(context, found.record());
+    }
+
+    private boolean resumes(StoredSession found) {
+        return found.exists() && !found.record().getClean() && !request.isClean;
+    }
+
     private void onFound(StoredSession found) {
         if (found.isHeld()) {
             context.store.askToRelease(found);
@@ -150,7 +159,7 @@ public final class SessionClaim {
     }
 
     private void take(StoredSession found) {
-        boolean isResumed = found.exists() && !found.record().getClean() && !request.isClean;
+        boolean isResumed = resumes(found);
         int lastPacketId = OutboundMessages.lastPacketIdAfter(found);
         SessionRecord record =
                 claimed(isResumed ? found.record().toBuilder().setLastPacketId(lastPacketId) : newRecord());

@@ -84,11 +84,17 @@ public final class SessionSubscriptions {
 
     /** Whether the connection can have all subscriptions of the session, by their number and by their memory. */
     static boolean fit(SessionContext context, SessionRecord record) {
-        long inRouter = record.getFiltersList().stream()
-                .map(filter -> Subject.ofBytes(filter.getPattern().toByteArray()))
-                .mapToLong(pattern -> Topics.parentOf(pattern) == null ? 1 : 2)
-                .sum();
-        long bytes = MqttSession.heapBytes(record) + inRouter * READER_BYTES;
+        long inRouter = record.getFiltersCount();
+        long bytes = MqttSession.heapBytes(record);
+        for (FilterRecord filter : record.getFiltersList()) {
+            Subject pattern = Subject.ofBytes(filter.getPattern().toByteArray());
+            bytes += context.client.subscriptionBytes(pattern, pattern);
+            Subject parent = Topics.parentOf(pattern);
+            if (parent != null) {
+                inRouter++;
+                bytes += context.client.subscriptionBytes(parent, parentSid(pattern));
+            }
+        }
         if (inRouter > context.client.subscriptionsMax() || !context.tryGrow(bytes)) {
             return false;
         }
@@ -227,7 +233,7 @@ public final class SessionSubscriptions {
         Subject parent = Topics.parentOf(subscription.pattern);
         if (parent != null
                 && context.client.publisher().permissions().subscribe().permits(parent)) {
-            Subject sid = parentSid(subscription);
+            Subject sid = parentSid(subscription.pattern);
             byParentSid.put(sid, subscription);
             if (!context.client.trySubscribe(parent, sid)) {
                 return false;
@@ -236,8 +242,8 @@ public final class SessionSubscriptions {
         return context.client.trySubscribe(subscription.pattern, subscription.pattern);
     }
 
-    private static Subject parentSid(MqttSubscription subscription) {
-        return Subject.of(subscription.pattern + " parent");
+    private static Subject parentSid(Subject pattern) {
+        return Subject.of(pattern + " parent");
     }
 
     private CompletableFuture<?> createConsumer(MqttSubscription subscription) {
@@ -273,8 +279,8 @@ public final class SessionSubscriptions {
         subscription.sendHeld();
         retained.remove(subscription);
         context.client.unsubscribe(subscription.pattern);
-        context.client.unsubscribe(parentSid(subscription));
-        byParentSid.remove(parentSid(subscription));
+        context.client.unsubscribe(parentSid(subscription.pattern));
+        byParentSid.remove(parentSid(subscription.pattern));
         return deleteConsumer(subscription)
                 .thenRunAsync(
                         () -> {

@@ -47,15 +47,18 @@ class MqttSessionTest {
     }
 
     @ParameterizedTest
-@CsvSource({"0, false", "1, true"})
-void shouldTakeTheSessionOfAnotherUserOnlyIfItsSubscriptionsAreWithinTheLimit(long limit, boolean isTaken) {
-mqtt.user = "successor";
-mqtt.subscriptionsMax = limit;
+    @CsvSource({"0, 0, false", "1, 100000000, false", "1, 1000, true"})
+    void shouldTakeTheSessionOfAnotherUserOnlyIfItsSubscriptionsAreWithinTheLimits(
+            long limit, long bytes, boolean isTaken) {
+        mqtt.user = "successor";
+        mqtt.subscriptionsMax = limit;
+        mqtt.subscriptionBytes = bytes;
 
-assertThat(mqtt.claim(PERSISTENT).getId().equals(mqtt.stored.getId())).isEqualTo(isTaken);
-}
+        assertThat(mqtt.claim(PERSISTENT).getId().equals(mqtt.stored.getId())).isEqualTo(isTaken);
+    }
 
-@Test void shouldCommitBeforeQos2ButNotBeforeQos1() {
+    @Test
+    void shouldCommitBeforeQos2ButNotBeforeQos1() {
         receiveMessage10();
         mqtt.deliver(2, 11, 1);
         assertThat(mqtt.log.streamPublications).isEmpty();

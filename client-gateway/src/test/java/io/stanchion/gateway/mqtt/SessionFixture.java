@@ -59,8 +59,9 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     MqttSession session;
     SessionException.Kind closedAs;
     int lastPacketId;
-String user = "";
-long subscriptionsMax = Long.MAX_VALUE;
+    String user = "";
+    long subscriptionBytes;
+    long subscriptionsMax = Long.MAX_VALUE;
 
     final Router router = new Router();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -210,9 +211,18 @@ long subscriptionsMax = Long.MAX_VALUE;
         return true;
     }
 
-    @Override public long subscriptionsMax() { return subscriptionsMax; }
+    @Override
+    public long subscriptionsMax() {
+        return subscriptionsMax;
+    }
 
-@Override public boolean trySubscribe(Subject pattern, Subject sid) {
+    @Override
+    public long subscriptionBytes(Subject pattern, Subject sid) {
+        return subscriptionBytes;
+    }
+
+    @Override
+    public boolean trySubscribe(Subject pattern, Subject sid) {
         return true;
     }
 
@@ -291,8 +301,9 @@ long subscriptionsMax = Long.MAX_VALUE;
     @Override
     public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
         QueryReply.Builder read = QueryReply.newBuilder();
-if (!request.toString().contains(StoredSession.keyOf("device", user))) { // the user has no separate session
-read.setMessage(messageOf(stored.toByteString())); }
+        if (!request.toString().contains(StoredSession.keyOf("device", user))) { // the user has no separate session
+            read.setMessage(messageOf(stored.toByteString()));
+        }
         onReply.accept(LeaderReply.newBuilder().setRead(read).build());
     }
 

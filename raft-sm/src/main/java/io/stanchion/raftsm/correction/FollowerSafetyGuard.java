@@ -1,16 +1,17 @@
 package io.stanchion.raftsm.correction;
 
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import java.util.concurrent.atomic.AtomicLong;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -20,6 +21,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * votes and changes its term and role. Thread-safe.
  */
 public final class FollowerSafetyGuard {
+    /** The term in a notification that only continues a download. The state machine must begin none for it: the last one has just failed. */
+    public static final long CONTINUATION_TERM = -1;
+
     private final RaftServer server;
     private final ReentrantLock order = new ReentrantLock();
 
@@ -44,7 +48,7 @@ public final class FollowerSafetyGuard {
     public CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer.Division division, AppendEntriesRequestProto received) throws IOException {
         continueInstall(division, received);
-AppendEntriesRequestProto request = withSafeCommitIndex(received);
+        AppendEntriesRequestProto request = withSafeCommitIndex(received);
         if (request.getEntriesCount() == 0) {
             return server.appendEntriesAsync(request);
         }
@@ -60,7 +64,7 @@ AppendEntriesRequestProto request = withSafeCommitIndex(received);
 
     /**
      * Ratis refuses entries from the start of a download until a further notification installs the snapshot. A new leader whose log is long
-     * enough never sends one. So its appends count as notifications. A snapshot holds committed entries only, and is valid under any leader.
+     * enough never sends one. So its appends count as notifications. The snapshot holds only entries that the new leader has too.
      */
     private void continueInstall(RaftServer.Division division, AppendEntriesRequestProto append) throws IOException {
         long index = installIndex.get();
@@ -68,8 +72,12 @@ AppendEntriesRequestProto request = withSafeCommitIndex(received);
             InstallSnapshotRequestProto notification = InstallSnapshotRequestProto.newBuilder()
                     .setServerRequest(append.getServerRequest())
                     .setLeaderTerm(append.getLeaderTerm())
+                    .setNotification(NotificationProto.newBuilder()
+                            .setFirstAvailableTermIndex(TermIndexProto.newBuilder()
+                                    .setTerm(CONTINUATION_TERM)
+                                    .setIndex(index)))
                     .build();
-            installSnapshot(division, withIndexAtLeast(index, notification));
+            installSnapshot(division, notification);
         }
     }
 
@@ -141,8 +149,10 @@ AppendEntriesRequestProto request = withSafeCommitIndex(received);
             }
             checkFollower(division);
             installIndex = installIndexOf(division);
- InstallSnapshotRequestProto eligible = withIndexAtLeast(installIndex.get(), request);
- return server.installSnapshot(isOvertaken(division, eligible) ? withoutConfiguration(eligible) : eligible); } }
+            InstallSnapshotRequestProto eligible = withIndexAtLeast(installIndex.get(), request);
+            return server.installSnapshot(isOvertaken(division, eligible) ? withoutConfiguration(eligible) : eligible);
+        }
+    }
 
     private static AtomicLong installIndexOf(RaftServer.Division division) {
         try {

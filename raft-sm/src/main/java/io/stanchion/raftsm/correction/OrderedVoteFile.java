@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.correction;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -24,7 +23,10 @@ public final class OrderedVoteFile implements RaftStorageMetadataFile {
     public static void install(RaftServer.Division division) {
         RaftStorage storage = division.getRaftStorage();
         try {
-            PrivateFields.write(division.getRaftLog(), "storage", new Storage(storage, new OrderedVoteFile(storage.getMetadataFile())));
+            PrivateFields.write(
+                    division.getRaftLog(),
+                    "storage",
+                    new Storage(storage, new OrderedVoteFile(storage.getMetadataFile())));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot order the votes of this version of Ratis", e);
         }

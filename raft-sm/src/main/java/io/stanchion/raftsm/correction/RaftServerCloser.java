@@ -2,7 +2,6 @@ package io.stanchion.raftsm.correction;
 
 import io.stanchion.thread.Threads;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -44,10 +43,12 @@ public final class RaftServerCloser {
         try {
             for (RaftGroupId group : server.getGroupIds()) {
                 Object serverState = PrivateFields.read(server.getDivision(group), "state");
-                MemoizedSupplier<?> updater = (MemoizedSupplier<?>) PrivateFields.read(serverState, "stateMachineUpdater");
+                MemoizedSupplier<?> updater =
+                        (MemoizedSupplier<?>) PrivateFields.read(serverState, "stateMachineUpdater");
                 if (updater.isInitialized()
                         && PrivateFields.read(updater.get(), "state").toString().equals("EXCEPTION")) {
-                    ((AtomicReference<Long>) PrivateFields.read(updater.get(), "stopIndex")).set(RaftLog.INVALID_LOG_INDEX);
+                    ((AtomicReference<Long>) PrivateFields.read(updater.get(), "stopIndex"))
+                            .set(RaftLog.INVALID_LOG_INDEX);
                 }
             }
         } catch (IOException e) {
@@ -57,5 +58,4 @@ public final class RaftServerCloser {
             throw new IllegalStateException(e); // ends the polling
         }
     }
-
 }

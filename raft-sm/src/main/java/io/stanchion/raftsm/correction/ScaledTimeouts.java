@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.correction;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
@@ -34,8 +33,7 @@ public final class ScaledTimeouts implements DivisionProperties {
 
     public static ScaledTimeouts install(RaftServer.Division division, IntSupplier factor) {
         try {
-            AtomicBoolean isFirstElection =
-                    (AtomicBoolean) PrivateFields.read(division, "firstElectionSinceStartup");
+            AtomicBoolean isFirstElection = (AtomicBoolean) PrivateFields.read(division, "firstElectionSinceStartup");
             ScaledTimeouts scaled = new ScaledTimeouts(division.properties(), factor, isFirstElection);
             PrivateFields.write(division, "divisionProperties", scaled);
             return scaled;
@@ -43,7 +41,6 @@ public final class ScaledTimeouts implements DivisionProperties {
             throw new IllegalStateException("cannot change the election timeouts of this version of Ratis", e);
         }
     }
-
 
     /** Makes Ratis use these timeouts, instead of the fixed ones for the first election after a start. */
     public void endFirstElection() {

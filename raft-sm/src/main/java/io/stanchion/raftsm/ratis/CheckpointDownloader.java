@@ -6,13 +6,11 @@ import io.stanchion.raftsm.store.CheckpointStaging;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
-import java.util.OptionalLong;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,13 +20,11 @@ import org.slf4j.LoggerFactory;
 final class CheckpointDownloader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckpointDownloader.class);
 
-
     private final CheckpointStaging area;
     private final CheckpointSource source;
     private final RoleListener role;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), Threads.daemons("checkpoint-pull"));
-
 
     CheckpointDownloader(CheckpointStaging area, CheckpointSource source, RoleListener role) {
         this.area = area;
@@ -63,8 +59,6 @@ final class CheckpointDownloader implements AutoCloseable {
         log.info("pulled a checkpoint at term {} index {}", accepted.term(), accepted.index());
         return accepted;
     }
-
-
 
     /** Interrupts a running download. Its files are deleted before the next download. */
     @Override

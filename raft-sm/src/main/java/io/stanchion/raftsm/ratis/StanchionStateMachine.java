@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.raftsm.cipher.DecryptionException;
 import io.stanchion.raftsm.command.ApplyException;
 import io.stanchion.raftsm.command.CommandCursor;
+import io.stanchion.raftsm.correction.FollowerSafetyGuard;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.Sessions;
 import io.stanchion.raftsm.model.row.Digest;
@@ -357,6 +358,9 @@ public final class StanchionStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
+        if (firstInLog.getTerm() == FollowerSafetyGuard.CONTINUATION_TERM) {
+            return CompletableFuture.completedFuture(null); // no snapshot
+        }
         String leader =
                 RaftPeerIds.nodeId(role.getFollowerInfo().getLeaderInfo().getId());
         if (leader.isEmpty() || leader.equals(RaftPeerIds.nodeId(role.getSelf()))) {
@@ -366,7 +370,6 @@ public final class StanchionStateMachine extends BaseStateMachine {
                 .pull(leader, firstInLog.getIndex() - 1)
                 .thenApply(position -> TermIndex.valueOf(position.term(), position.index()));
     }
-
 
     // Role
 

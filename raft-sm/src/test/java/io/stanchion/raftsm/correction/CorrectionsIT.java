@@ -1,7 +1,5 @@
 package io.stanchion.raftsm.correction;
 
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +12,8 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -182,7 +182,8 @@ class CorrectionsIT extends RatisTestBase {
         InstallSnapshotRequestProto.Builder earlier = notification("b", 2, configuration(1, 0, "abc")).toBuilder();
         earlier.getNotificationBuilder().setFirstAvailableTermIndex(position(1, 5));
 
-        assertThat(follower.installSnapshot(division, earlier.build()).getResult()).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
+        assertThat(follower.installSnapshot(division, earlier.build()).getResult())
+                .isEqualTo(InstallSnapshotResult.IN_PROGRESS);
     }
 
     @Test

@@ -379,8 +379,9 @@ class StateMachineIT {
             group.start(follower);
             await("the checkpoint").until(() -> group.pulls.get() > 0 && !leader.isLeading());
             publish(group, 5);
-group.awaitApplied(follower, group.awaitLeader().machine().appliedIndex());
-assertThat(follower.machine().digest()).isEqualTo(group.awaitLeader().machine().digest());
+            group.awaitApplied(follower, group.awaitLeader().machine().appliedIndex());
+            assertThat(follower.machine().digest())
+                    .isEqualTo(group.awaitLeader().machine().digest());
         }
     }
 

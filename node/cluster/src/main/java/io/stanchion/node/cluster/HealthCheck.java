@@ -2,7 +2,6 @@ package io.stanchion.node.cluster;
 
 import io.stanchion.node.lifecycle.NodeEventListener;
 import io.stanchion.node.raft.RaftNode;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Whether this node can serve clients, and if not, why. Thread-safe, except {@link #checkReplicaRunning}, which one thread calls. */

@@ -42,7 +42,8 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** The directory with the JWTs that were fetched from an account server. */
     public static final String ACCOUNTS = "accounts";
 
-    private static final List<String> DATA = List.of("raft", "db", "install", "serve", RefusedCommandsFile.NAME, RefusedCommands.REPLAY_MARKER);
+    private static final List<String> DATA =
+            List.of("raft", "db", "install", "serve", RefusedCommandsFile.NAME, RefusedCommands.REPLAY_MARKER);
     private static final List<String> OWN_FILES = List.of(
             NodeIdentityFile.FILE,
             NodeIdentityFile.FILE + AtomicFileWriter.NEXT,

@@ -1,12 +1,13 @@
 package io.stanchion.node.storage;
 
-import java.nio.file.Files;
 import io.stanchion.proto.mark.RefusalMark;
 import io.stanchion.proto.mark.RefusalMarks;
 import io.stanchion.proto.mark.RefusedCommandsRecord;
 import io.stanchion.raftsm.command.ApplyException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
@@ -33,7 +34,7 @@ public final class RefusedCommands {
     /** A candidate learns this node's proposals when this node asks for votes. A node whose log is in doubt may never ask. */
     private static final int POSTPONED_VOTES_MAX = 20;
 
-    /** An empty file that exists while a start applies the entry at which the last process has ended. */
+    /** A file with the index of the entry at which the last process has ended, while a start applies that entry again. */
     static final String REPLAY_MARKER = RefusedCommandsFile.NAME + ".replaying";
 
     private final Path root;
@@ -49,8 +50,9 @@ public final class RefusedCommands {
     /** The last entry that this process has begun to apply. */
     private long begunIndex = -1;
 
+    private boolean hasOpened;
     private boolean isReplayingLast;
-private long leaderTerm;
+    private long leaderTerm;
     private int postponedVotes;
     private long campaignTerm;
 
@@ -64,7 +66,9 @@ private long leaderTerm;
     /** @param committedIndex the last entry that an earlier process has begun to apply */
     public synchronized void load(long committedIndex) throws IOException {
         use(RefusedCommandsFile.read(root));
-isReplayingLast = Files.exists(root.resolve(REPLAY_MARKER));
+        Path marker = root.resolve(REPLAY_MARKER);
+        isReplayingLast = Files.exists(marker)
+                && Files.readString(marker, StandardCharsets.ISO_8859_1).equals(Long.toString(committedIndex));
         appliedIndex = stored.hasFailed() && !stored.getAppliedBefore()
                 ? Math.min(committedIndex, stored.getFailed().getIndex() - 1)
                 : committedIndex;
@@ -93,8 +97,13 @@ isReplayingLast = Files.exists(root.resolve(REPLAY_MARKER));
 
     /** The marks up to this entry do not change any more. */
     public synchronized void beforeApply(long index) {
+        boolean isInDatabase = !hasOpened; // the first call names the position of the database
+        hasOpened = true;
         begunIndex = index;
-        if (index == appliedIndex) { setReplayingLast(true); } }
+        if (index == appliedIndex && !isInDatabase) {
+            setReplayingLast(true);
+        }
+    }
 
     /** Needs no fsync, because it only has to outlast the process. */
     private void setReplayingLast(boolean isReplaying) {
@@ -102,7 +111,7 @@ isReplayingLast = Files.exists(root.resolve(REPLAY_MARKER));
         Path marker = root.resolve(REPLAY_MARKER);
         try {
             if (isReplaying) {
-                Files.write(marker, new byte[0]);
+                Files.writeString(marker, Long.toString(begunIndex));
             } else {
                 Files.deleteIfExists(marker);
             }
@@ -112,8 +121,10 @@ isReplayingLast = Files.exists(root.resolve(REPLAY_MARKER));
     }
 
     public synchronized void onApplied() {
-        if (isReplayingLast && begunIndex >= appliedIndex) { setReplayingLast(false); }
-appliedIndex = Math.max(appliedIndex, begunIndex);
+        if (isReplayingLast && begunIndex >= appliedIndex) {
+            setReplayingLast(false);
+        }
+        appliedIndex = Math.max(appliedIndex, begunIndex);
         if (stored.hasFailed() && stored.getFailed().getIndex() <= begunIndex) {
             try {
                 store(stored.toBuilder().clearFailed().clearAppliedBefore().clearProposed());

@@ -115,11 +115,14 @@ final class RefusedCommandsTest {
 
     @Test
     void shouldBlameTheLastEntryOnlyIfAFurtherStartHasEndedInIt() throws IOException {
-        start("a", 10).beforeApply(9);
+        start("a", 10).beforeApply(10); // the database has it
         assertThat(start("a", 10).isStuckAtLastEntry()).isFalse();
 
-        start("a", 10).beforeApply(10);
+        RefusedCommands replaying = start("a", 10);
+        replaying.beforeApply(9);
+        replaying.beforeApply(10);
         assertThat(start("a", 10).isStuckAtLastEntry()).isTrue();
+        assertThat(start("a", 8).isStuckAtLastEntry()).as("after a salvage").isFalse();
 
         RefusedCommands withLargerHeap = start("a", 10);
         withLargerHeap.beforeApply(10);

@@ -115,10 +115,14 @@ final class RefuseCommand extends BaseCommand implements Callable<Integer> {
 
     private void requireFailed(RefusedCommands refused) throws IOException {
         if (refused.isStuckAtLastEntry()) {
- throw new IOException("this node has ended twice at entry " + refused.appliedIndex() + " without a fatal line; if a larger heap does not help, give up all its commands with --entry " + refused.appliedIndex() + " --force");
- }
- RefusalMark failed = refused.failed()
-                .orElseThrow(() -> new IOException("this node has not stopped at a command; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If this node has hung or run out of memory, start it once more: that shows whether an entry is the cause"));
+            throw new IOException("this node has ended twice at entry " + refused.appliedIndex()
+                    + "; if its log has no fatal line, and a larger heap does not help, give up all its commands with --entry "
+                    + refused.appliedIndex() + " --force");
+        }
+        RefusalMark failed = refused.failed()
+                .orElseThrow(
+                        () -> new IOException(
+                                "this node has not stopped at a command; mark only the nodes whose log ends with \"can't apply entry\", the others learn the mark from them. If this node has hung or run out of memory, start all nodes once more: that shows whether an entry is the cause"));
         if (failed.getIndex() != entry
                 || failed.getCommand() != command
                 || (entry <= refused.appliedIndex() && !isForced)) {
