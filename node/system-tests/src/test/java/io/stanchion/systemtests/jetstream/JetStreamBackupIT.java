@@ -7,6 +7,7 @@ import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.systemtests.fixture.StreamArchive;
+import io.stanchion.testkit.Difference;
 import java.io.IOException;
 import java.util.List;
 
@@ -78,7 +79,7 @@ class JetStreamBackupIT {
     }
 
     /** nats-server keeps the part that it has read. */
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.FAILED_RESTORE)
     void shouldChangeNothingUntilAnArchiveIsComplete(JetStreamClient js) throws IOException {
         js.createStream();
         js.publish("s.a", "x".repeat(300_000)).succeeds();
@@ -99,7 +100,7 @@ class JetStreamBackupIT {
     }
 
     /** nats-server copies a restored origin again. */
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.COPY_WITHOUT_CONSUMER)
     void shouldContinueCopiesWhoseOriginIsRestoredLater(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createNamed("M", "'mirror':{'name':'S'}").succeeds();
@@ -117,7 +118,7 @@ class JetStreamBackupIT {
         awaitLast(js, "M", 6);
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.COPY_WITHOUT_CONSUMER)
     void shouldCopyTheSequencesThatAnOlderBackupOfTheOriginUsesAgain(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.createNamed("A", "'sources':[{'name':'S'}]").succeeds();

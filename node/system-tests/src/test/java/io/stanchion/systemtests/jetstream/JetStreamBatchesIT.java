@@ -7,6 +7,7 @@ import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
+import io.stanchion.testkit.Difference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -128,7 +129,7 @@ class JetStreamBatchesIT {
         eventually(() -> js.assertState("'messages':1,'first_seq':2,'last_seq':4"));
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.BATCH_SIZE)
     void shouldLimitTheBytesOfAnAtomicBatch(JetStreamClient js) throws IOException {
         js.createStream(ATOMIC, DIRECT);
         String body = "x".repeat(999_800);

@@ -2,6 +2,7 @@ package io.stanchion.systemtests.jetstream;
 
 import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamServer;
+import io.stanchion.testkit.Difference;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestTemplate
 @ExtendWith(JetStreamCheckRuns.class)
 @interface JetStreamCheck {
-    /** Whether the test expects a documented difference from nats-server. It does not run on that server then. */
-    boolean differs() default false;
+    /** The differences from nats-server that the test expects. With any, it does not run on that server. */
+    Difference[] differs() default {};
 
     /** Chooses the server for the checks in the nested classes of a class. */
     @Target(ElementType.TYPE)

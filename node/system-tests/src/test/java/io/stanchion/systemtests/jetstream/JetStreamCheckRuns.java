@@ -35,7 +35,9 @@ final class JetStreamCheckRuns implements TestTemplateInvocationContextProvider 
                 .map(outer -> outer.getAnnotation(JetStreamCheck.On.class).value())
                 .findFirst()
                 .orElse(JetStreamServer.Kind.FOLLOWER);
-        return kind == JetStreamServer.Kind.REFERENCE && check.differs() ? Stream.empty() : Stream.of(new Run(kind));
+        return kind == JetStreamServer.Kind.REFERENCE && check.differs().length > 0
+                ? Stream.empty()
+                : Stream.of(new Run(kind));
     }
 
     private static final class Run extends TypeBasedParameterResolver<JetStreamClient>

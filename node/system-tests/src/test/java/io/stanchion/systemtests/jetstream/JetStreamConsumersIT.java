@@ -9,6 +9,7 @@ import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
+import io.stanchion.testkit.Difference;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -235,7 +236,7 @@ class JetStreamConsumersIT {
     }
 
     /** nats-server has no such limit. */
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.BUILT_IN_LIMITS)
     void shouldRefuseAHugeDeliverGroup(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         String push = "'deliver_subject':'d','deliver_group':'" + "g".repeat(4_096);

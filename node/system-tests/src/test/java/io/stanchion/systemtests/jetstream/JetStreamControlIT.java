@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
+import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
@@ -43,7 +44,7 @@ class JetStreamControlIT {
         return "'metadata':{'stanchion.order_key':'" + value + "'}";
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.CONSUMER_EXTENSIONS)
     void shouldPullOneMessageOfEachKey(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.putConsumer("C", "'ack_policy':'all'", orderKey("2")).fails(500, 10012);
@@ -56,7 +57,7 @@ class JetStreamControlIT {
         js.pull(1).next().isDelivery(4, 1);
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.CONSUMER_EXTENSIONS)
     void shouldPushOneMessageOfEachKeyToAGroup(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         JetStreamInbox worker = js.subscribe("work", "g");

@@ -9,6 +9,7 @@ import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
+import io.stanchion.testkit.Difference;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +55,7 @@ class JetStreamCopiesIT {
         assertThat(republished.next().hasHeader("Nats-Msg-Size", 4).body()).isEmpty();
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.REPUBLISH_CHAIN)
     void shouldStoreARepublishedMessageInAnotherStreamButNotInALoop(JetStreamClient js) throws IOException {
         js.createStream("'republish':{'src':'s.>','dest':'t.>'}");
         js.createNamed("T", "'subjects':['t.>'],'republish':{'src':'t.>','dest':'s.>'}")
@@ -130,7 +131,7 @@ class JetStreamCopiesIT {
         js.createNamed("N", "'mirror':{'name':'S'},'subjects':['n']").fails(400, 10034);
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.COPY_WITHOUT_CONSUMER)
     void shouldSourceWithNewSequencesAndSayWhereFrom(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         String source = "{'name':'S','opt_start_seq':2,'subject_transforms':[{'src':'s.a','dest':'t.a'}]}";
@@ -187,7 +188,7 @@ class JetStreamCopiesIT {
         awaitState(js, "T", "'messages':5");
     }
 
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.COPY_WITHOUT_CONSUMER)
     void shouldCountACopyAsInterestUntilItIsDeleted(JetStreamClient js) throws IOException {
         js.createStream("'retention':'interest'");
         js.createNamed("M", "'mirror':{'name':'S'},'max_msgs':1,'discard':'new'")

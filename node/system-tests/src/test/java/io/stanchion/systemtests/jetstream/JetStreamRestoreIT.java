@@ -16,6 +16,7 @@ import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.StreamArchive;
+import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
@@ -118,7 +119,7 @@ class JetStreamRestoreIT {
     }
 
     /** nats-server accepts any timestamp. */
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.FAILED_RESTORE)
     void shouldRefuseTheFirstTimestampThatIsTooLarge(JetStreamClient js) throws IOException {
         ArchiveWriter archive = newArchive(1, 0);
         write(archive, 1, (1L << 62) + (1L << 60) + 1, "s.a", "K: v");
@@ -134,7 +135,7 @@ class JetStreamRestoreIT {
     }
 
     /** nats-server would fill the gaps. */
-    @JetStreamCheck(differs = true)
+    @JetStreamCheck(differs = Difference.FAILED_RESTORE)
     void shouldServeAStreamWithHugeGapsAndImpossiblePositions(JetStreamClient js) throws IOException {
         for (String retention : List.of("limits", "interest", "workqueue")) {
             ArchiveWriter archive = newArchive(HUGE + 5, 1);

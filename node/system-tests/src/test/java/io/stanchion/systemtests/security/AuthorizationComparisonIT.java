@@ -6,6 +6,7 @@ import static io.stanchion.systemtests.security.Probe.REFUSED;
 import static io.stanchion.systemtests.security.Probe.login;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
 import io.stanchion.testkit.Suite;
@@ -133,7 +134,7 @@ class AuthorizationComparisonIT {
                 "authorization { users: [{user: guest, password: \"\"}] }"
             })
     void shouldAdmitNobodyByNameAlone(String config) throws Exception {
-        Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, REFUSED);
+        Comparison.of(directory, config, GUEST).assertDifference(Difference.USER_WITHOUT_PASSWORD, ACCEPTED, REFUSED);
     }
 
     @ParameterizedTest
@@ -141,12 +142,12 @@ class AuthorizationComparisonIT {
             strings = {"authorization { user: guest }", "authorization { password: pw }", "authorization { timeout: 0 }"
             })
     void shouldRefuseTheFilesThatTheReferencePageLists(String config) throws Exception {
-        Comparison.of(directory, config, GUEST).assertDifference(ACCEPTED, INVALID);
+        Comparison.of(directory, config, GUEST).assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
     }
 
     @Test
     void shouldRefusePermissionsThatNatsServerIgnores() throws Exception {
         Comparison.of(directory, "authorization { user: ann, password: pw, permissions: {publish: a} }", ANN)
-                .assertDifference(ACCEPTED, INVALID);
+                .assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
     }
 }

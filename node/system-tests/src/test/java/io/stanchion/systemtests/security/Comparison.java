@@ -10,6 +10,7 @@ import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.ExternalProgram;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
@@ -94,10 +95,10 @@ record Comparison(List<String> reference, List<String> ours, String details) {
         assertThat(verdictsOf(ours)).as(details).containsExactly(verdicts);
     }
 
-    /** For a difference that the reference page lists. There is one probe. */
-    void assertDifference(String ofReference, String ofOurs) {
-        assertThat(verdictsOf(reference)).as(details).containsExactly(ofReference);
-        assertThat(verdictsOf(ours)).as(details).containsExactly(ofOurs);
+    /** There is one probe. */
+    void assertDifference(Difference intended, String ofReference, String ofOurs) {
+        assertThat(verdictsOf(reference)).as("%s: %s", intended, details).containsExactly(ofReference);
+        assertThat(verdictsOf(ours)).as("%s: %s", intended, details).containsExactly(ofOurs);
     }
 
     private static List<String> verdictsOf(List<String> outcomes) {

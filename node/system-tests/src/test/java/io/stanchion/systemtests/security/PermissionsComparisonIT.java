@@ -3,6 +3,7 @@ package io.stanchion.systemtests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
 import io.stanchion.testkit.Suite;
@@ -85,7 +86,8 @@ class PermissionsComparisonIT {
             }
         };
 
-        Comparison.of(directory, config, broad).assertDifference(Probe.ACCEPTED, Probe.REFUSED);
+        Comparison.of(directory, config, broad)
+                .assertDifference(Difference.SUBSCRIPTION_WIDER_THAN_PERMISSION, Probe.ACCEPTED, Probe.REFUSED);
     }
 
     private static String converse(int port, String name) throws IOException {

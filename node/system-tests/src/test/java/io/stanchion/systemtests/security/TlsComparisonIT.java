@@ -7,6 +7,7 @@ import static io.stanchion.systemtests.security.Probe.certificate;
 import static io.stanchion.systemtests.security.Probe.host;
 import static io.stanchion.systemtests.security.TestCertificate.authority;
 
+import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
 import io.stanchion.testkit.Suite;
@@ -133,7 +134,8 @@ class TlsComparisonIT {
     void shouldRefuseTheKeysThatTheReferencePageLists(String entry) throws Exception {
         String config = tls(pair(server) + ", ca_file: " + file(root.pem()) + ", " + entry);
 
-        Comparison.of(directory, config, client("CN=app", root)).assertDifference(ACCEPTED, INVALID);
+        Comparison.of(directory, config, client("CN=app", root))
+                .assertDifference(Difference.MISSING_KEY_SETTINGS, ACCEPTED, INVALID);
     }
 
     @Test
@@ -201,7 +203,8 @@ class TlsComparisonIT {
         TestCertificate notForSignatures = TestCertificate.of("CN=app")
                 .with(Extension.keyUsage, new KeyUsage(KeyUsage.keyEncipherment))
                 .signedBy(root);
-        Comparison.of(directory, verifying(root), certificate(notForSignatures)).assertDifference(ACCEPTED, REFUSED);
+        Comparison.of(directory, verifying(root), certificate(notForSignatures))
+                .assertDifference(Difference.TLS_CERTIFICATE_CHECKS, ACCEPTED, REFUSED);
 
         TestCertificate direct = TestCertificate.of("CN=direct")
                 .with(Extension.basicConstraints, new BasicConstraints(0))
@@ -210,10 +213,11 @@ class TlsComparisonIT {
                         directory,
                         verifying(direct),
                         clientBelow(authority("CN=intermediate").signedBy(direct)))
-                .assertDifference(REFUSED, ACCEPTED);
+                .assertDifference(Difference.TLS_CERTIFICATE_CHECKS, REFUSED, ACCEPTED);
 
         String singleUser = mapping(List.of(), root).replace("users: []", "user: \"CN=app\", password: pw");
-        Comparison.of(directory, singleUser, client("CN=app", root)).assertDifference(REFUSED, ACCEPTED);
+        Comparison.of(directory, singleUser, client("CN=app", root))
+                .assertDifference(Difference.TLS_MAPPED_SINGLE_USER, REFUSED, ACCEPTED);
     }
 
     @Test

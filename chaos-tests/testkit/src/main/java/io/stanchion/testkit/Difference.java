@@ -1,0 +1,547 @@
+package io.stanchion.testkit;
+
+/**
+ * The intended differences from nats-server. A test that compares the two servers may excuse a difference only by citing its constant.
+ * {@code DifferencesPageTest} writes the page of the manual from this list, so the texts are Markdown.
+ *
+ * <p>A difference that loses a message or breaks a working application is a bug: an entry does not resolve it.
+ */
+public enum Difference {
+    MISSING_CLIENT_SETTINGS(
+            Area.SETTINGS,
+            "Has `proxy_protocol`, trusted `proxies`, `no_header_support`, and `trusted_keys` in place of an operator.",
+            "Refuses to start with them, and says what to do instead.",
+            "They are not implemented. Ignoring them would change who may connect."),
+    SETTINGS_WITHOUT_EFFECT(
+            Area.SETTINGS,
+            "Applies `server_metadata`, and the settings that tune its stores and routes, such as `sync_interval` and `unique_tag`.",
+            "Accepts them with a warning.",
+            "The store and the connections between nodes have another design."),
+    MISSING_KEY_SETTINGS(
+            Area.SETTINGS,
+            "Has `verify: optional`, `verify_cert_and_check_known_urls`, `cert_store`, and a JetStream key from a `tpm`.",
+            "Refuses to start with them, and says what to do instead.",
+            "They are not implemented. Ignoring them would weaken a protection."),
+    CLUSTER_SECRET(
+            Area.SETTINGS,
+            "Forms a cluster over routes without a login.",
+            "Needs [a secret or TLS](jetstream-cluster.md#the-secret) unless all routes are loopback addresses, and a second port.",
+            "A peer can read and change all stored data."),
+    MISSING_LINK_SETTINGS(
+            Area.SETTINGS,
+            "Has `isolate_leafnode_interest`, `hub` and `proxy` in a leaf remote, `remotes` together with `gateway`, and `verify_and_map`"
+                    + " or `insecure` for routes and gateways.",
+            "Refuses to start with them, and refuses a spoke with `hub: true` or `request_isolation`.",
+            "They are not implemented. Ignoring them would change where messages go."),
+    ENCRYPTION_KEY(
+            Area.SETTINGS,
+            "Lets each server have its own JetStream `key`, and change it with `prev_key`.",
+            "Needs the same key on all nodes, from their first start on.",
+            "Nodes copy encrypted data to each other."),
+    DATA_FORMAT(
+            Area.SETTINGS,
+            "Reads its own `store_dir`.",
+            "Cannot read those files, and [refuses its first start](jetstream.md#the-data-of-a-nats-server) beside them. An import copies"
+                    + " the streams.",
+            "All state is in one Raft log and one database."),
+
+    LOGIN_MISTAKES(
+            Area.LOGINS,
+            "Starts with an empty token, a single user without a password, a password without a user, `timeout: 0`, or permissions beside"
+                    + " a single user.",
+            "Refuses to start.",
+            "Such a file protects less than it appears to."),
+    SUBSCRIPTION_WIDER_THAN_PERMISSION(
+            Area.LOGINS,
+            "Lets `subscribe: \"a.*\"` allow a subscription to `a.>`.",
+            "Refuses that subscription.",
+            "It would also receive `a.b.c`, which the user may not read."),
+    USER_WITHOUT_PASSWORD(
+            Area.LOGINS,
+            "Admits an entry of `users` that has no password by its name.",
+            "Admits that user only as the `no_auth_user` or with a certificate, and warns.",
+            "A name is no secret."),
+    RESPONSES_WITH_TWO_SUBSCRIPTIONS(
+            Area.LOGINS,
+            "Uses up one of a client's `allow_responses` if a request reaches two of its subscriptions.",
+            "Counts only the answers that the client sends.",
+            "The client could otherwise not answer."),
+    LOGIN_OVER_WEBSOCKET(
+            Area.LOGINS,
+            "Can admit an MQTT client or a leaf node without a login on the WebSocket port, although `websocket.authorization` or the"
+                    + " `tls` of their own port demands one.",
+            "Demands the login of [MQTT clients](mqtt.md#logins) and [leaf nodes](leaf-nodes.md) there too.",
+            "A second port must not bypass authentication."),
+    ACCOUNT_SERVER_AT_START(
+            Area.LOGINS,
+            "Does not start while its account server is down.",
+            "Starts with [the stored JWTs](account-server.md#when-the-account-server-is-down).",
+            "A restart must not depend on another service."),
+
+    CALLOUT_WITHOUT_SERVICE(
+            Area.AUTH_CALLOUT,
+            "Fails a login that arrives while no service subscribes.",
+            "Waits for a service, for up to the timeout.",
+            "Clients and the service can reconnect in any order."),
+    CALLOUT_SIZES(
+            Area.AUTH_CALLOUT,
+            "Has no separate limits for a callout.",
+            "Allows 256 KB for a request or a response, and 256 characters for a name. A name must not begin with `$MQTT`.",
+            "Clients must not take much memory before their login. The prefix is reserved for the server."),
+    CALLOUT_FIELDS(
+            Area.AUTH_CALLOUT,
+            "Has `xkey` in INFO. Without an operator, passes the JWT of an MQTT client in `jwt` too.",
+            "Has no `xkey` in INFO, and passes that JWT only in `pass` and `auth_token`.",
+            "The service finds both values in each request."),
+    CALLOUT_WITHOUT_CONNECT(
+            Area.AUTH_CALLOUT,
+            "Lets the `no_auth_user` leave out CONNECT.",
+            "Needs CONNECT, which all client libraries send.",
+            "The service decides by the fields of CONNECT."),
+    CALLOUT_THROUGH_IMPORT(
+            Area.AUTH_CALLOUT,
+            "Lets requests follow a service import.",
+            "Needs the service to be a client of the callout's account.",
+            "Requests contain passwords, so they stay in that account."),
+    CALLOUT_UNKNOWN_ACCOUNT(
+            Area.AUTH_CALLOUT,
+            "Starts with an `account` that does not exist.",
+            "Refuses to start.",
+            "No login could succeed."),
+
+    TLS_CURVES(
+            Area.TLS,
+            "Supports post-quantum groups, and allows only the `curve_preferences`.",
+            "Skips post-quantum groups, and follows the client's order. The curve of the server's ECDSA certificate stays allowed, and"
+                    + " with client certificates all three `CurveP` curves do.",
+            "Java cannot forbid a curve for the key exchange alone."),
+    TLS_CERTIFICATE_CHECKS(
+            Area.TLS,
+            "Ignores the key usage of a client certificate and name constraints on directory names. Checks the path length limit of a"
+                    + " certificate in `ca_file`.",
+            "Needs `digitalSignature` in a key usage, and applies those name constraints. Checks the path length limit only of"
+                    + " intermediate certificates.",
+            "Java's TLS validates the certificates."),
+    TLS_HOST_NAME(
+            Area.TLS,
+            "Accepts a host name (SNI) that contains `_`.",
+            "On Java 17, refuses a host name that contains `_` or ends with a dot. Give clients another name of the node.",
+            "Java's TLS parses the name."),
+    TLS_MAPPED_SINGLE_USER(
+            Area.TLS,
+            "With `verify_and_map`, asks a single user outside the list `users` for the password.",
+            "Maps the certificate to that user too.",
+            "Both ways to define a user mean the same."),
+
+    OCSP_STAPLE_WHEN_DIALLING(
+            Area.OCSP,
+            "Presents a staple when it dials, and demands one on a port for routes or gateways that staples.",
+            "Presents none, so such a server [must dial, or not staple there](ocsp.md#links-to-a-server-that-staples).",
+            "Java's TLS cannot staple as a client."),
+    OCSP_BETWEEN_NODES(
+            Area.OCSP,
+            "Refuses a member of its cluster whose staple is missing or has expired.",
+            "[Accepts that node](ocsp.md#between-the-nodes-of-a-cluster). Must-Staple has an effect between nodes only if the"
+                    + " configuration has `ocsp`.",
+            "An outage of the responder must not cost the majority."),
+    OCSP_STAPLED_CERTIFICATES(
+            Area.OCSP,
+            "Does not staple on the port for leaf nodes.",
+            "Staples there if it can; that certificate never fails a start or a handshake, and never stops the node. Each certificate in"
+                    + " `certs` has its own staple, and is sent with its issuer.",
+            "Any peer may ask for a staple."),
+    OCSP_ALERT(
+            Area.OCSP,
+            "Refuses a peer with the TLS alert `bad_certificate`.",
+            "Closes the connection after the handshake.",
+            "A handshake must not block its thread while the responder answers."),
+    OCSP_RESPONDER(
+            Area.OCSP,
+            "Accepts an expired certificate of a delegated responder, and `_` in its host name. Uses `HTTP_PROXY`.",
+            "Refuses both. Uses `-Dhttp.proxyHost` and `-Dhttp.proxyPort` in `STANCHION_JAVA_OPTS`.",
+            "An expired certificate proves nothing. Java's HTTP client sends the requests."),
+    OCSP_CACHE(
+            Area.OCSP,
+            "Keeps its cache in `_rc_` in the working directory.",
+            "Has another format and another default.",
+            "The working directory may be read-only."),
+
+    BUILT_IN_LIMITS(
+            Area.PLAIN_NATS,
+            "Bounds few queues, lists and names.",
+            "Has [limits](limits.md) for them, such as 4 KB for a `deliver_group`, and shows [which limit has"
+                    + " acted](limits.md#which-limit-has-acted).",
+            "All accounts share one heap and one log."),
+    WEBSOCKET_REQUEST_SIZE(
+            Area.PLAIN_NATS,
+            "Allows 1 MB of headers in the HTTP request of a WebSocket.",
+            "Allows [32 KB](websocket.md), and answers with status 431 beyond that.",
+            "Clients must not take much memory before their login."),
+
+    IMPORT_FAN_OUT(
+            Area.ACCOUNTS,
+            "Lets the subscriptions of an importer slow down the exporter.",
+            "[Disconnects clients of the importer](accounts.md) if messages that match more than 512 of its subscriptions take too much"
+                    + " time.",
+            "One account must not stall another."),
+    IMPORTED_ANSWER_PERMISSIONS(
+            Area.ACCOUNTS,
+            "Publishes the answer of an imported service on any reply subject.",
+            "Delivers it [only to the same user](accounts.md) if the requester may not publish to that subject.",
+            "A reply subject must not bypass permissions."),
+
+    MAPPING_DENY_LIST(
+            Area.MAPPINGS,
+            "Checks the deny list for only one of the two subjects.",
+            "Checks the original and the mapped subject.",
+            "A mapping must not bypass permissions."),
+    MAPPING_CHOICE(
+            Area.MAPPINGS,
+            "Chooses arbitrarily among several matching sources.",
+            "Takes the most specific source: from the left, a literal token wins over `*`, and `*` over `>`.",
+            "All nodes must choose the same."),
+    MAPPING_LOSS_BY_CLUSTER(
+            Area.MAPPINGS,
+            "Lets loss that is configured for one cluster affect the destinations of another.",
+            "Applies it only in that cluster.",
+            "No message is dropped unless the configuration says so."),
+    MAPPING_FUNCTIONS(
+            Area.MAPPINGS,
+            "Lets `split` give an empty token, and accepts wildcard 0 and negative arguments.",
+            "Never gives an empty token, and refuses those arguments.",
+            "The result would be no valid subject."),
+    MAPPING_LIMITS(
+            Area.MAPPINGS,
+            "Has no limits for the work of a mapping.",
+            "Drops a message whose subject would grow beyond 4 KB, or begin with `_GR_.`. The functions of one destination, other than"
+                    + " `wildcard`, may read 16 tokens together. A delimiter may have 32 bytes.",
+            "Mappings run for each message on threads that all accounts share."),
+    MAPPINGS_IN_JWT(
+            Area.MAPPINGS,
+            "Has no limit for the mappings in a JWT.",
+            "Accepts a JWT without its invalid mappings, and without any if they exceed 1024 destinations or 64 KB. The log says why.",
+            "A tenant signs its own JWT, and its revocations must still apply."),
+
+    ONE_RAFT_GROUP(
+            Area.JETSTREAM,
+            "Gives each stream and consumer its own replicas and leader.",
+            "Stores every stream on every node, with [one leader](jetstream.md#guarantees). `cluster` in a response lists all nodes."
+                    + " `num_replicas` and the tags of `placement` select no nodes.",
+            "One log orders all changes."),
+    ALWAYS_DURABLE(
+            Area.JETSTREAM,
+            "Loses `storage: memory` at a restart, and acknowledges before the fsync. Compresses only with `compression`.",
+            "Has each acknowledged message on the disks of a majority, also with `persist_mode: async`. Compresses all streams.",
+            "All streams share the log and the database."),
+    STEP_DOWN(
+            Area.JETSTREAM,
+            "Lets a client make the leader of a stream or consumer step down.",
+            "Answers with the error 10003, unless `allow_step_down` is set.",
+            "The request would move the leader of all accounts."),
+    CLUSTER_REQUESTS(
+            Area.JETSTREAM,
+            "Removes peers, moves streams and purges accounts through the API.",
+            "Answers with [the error 10010](jetstream.md#the-api), which names the admin command.",
+            "Streams have no peers of their own."),
+    MIXED_JETSTREAM(
+            Area.JETSTREAM,
+            "Forms one JetStream over routes, gateways, and leaf links of the system account.",
+            "Has one JetStream for each cluster of Stanchion nodes. Clients and sources [name the domain](jetstream.md#links) of another"
+                    + " cluster.",
+            "The replication protocols differ."),
+    STORAGE_COUNTED_ONCE(
+            Area.JETSTREAM,
+            "Reports the bytes of each replica, and without tiers charges them to the limit of the account.",
+            "Counts bytes once. To keep the capacity of an account without tiers, divide its limit by the replicas of its streams.",
+            "`num_replicas` does not change what is stored."),
+    UNKNOWN_FIELDS(
+            Area.JETSTREAM,
+            "Refuses a request with an unknown field, unless it has `strict: false`.",
+            "Ignores the field. `strict: true` only causes a warning.",
+            "Clients that were written for earlier versions keep working."),
+    API_COUNTERS(
+            Area.JETSTREAM,
+            "Adds up `api.total` and `api.errors` of all servers in the account information.",
+            "Counts the requests to the node that answers.",
+            "The counters are not replicated."),
+    RESERVED_SUBJECTS(
+            Area.JETSTREAM,
+            "Lets a stream capture inboxes and the deliveries of consumers, and lets clients set `Nats-Stream-Source`.",
+            "Keeps [some subjects and that header](jetstream.md#permissions) from all users.",
+            "A stream must not read the replies of other users, or send requests in the name of the server."),
+
+    SECURE_DELETE(
+            Area.STREAMS,
+            "Overwrites a message that is deleted without `no_erase`.",
+            "Makes it unreadable for clients. Its bytes [stay on disk](jetstream.md#the-api) until their space is freed.",
+            "The log and the files of the database are immutable."),
+    ROLLUP_OF_WILDCARD(
+            Area.STREAMS,
+            "Takes `*` in the subject of a rollup as a wildcard: a purge of the key `orders.*` deletes `orders.1`.",
+            "Takes the subject literally. Purge the stream with a filter instead.",
+            "The permission to publish to one subject must not delete others."),
+    REMOVAL_IN_STEPS(
+            Area.STREAMS,
+            "Removes all messages of a purge, a rollup or a lower limit at once.",
+            "Removes thousands of messages [in steps](jetstream.md#streams), which other clients can see.",
+            "One removal must not hold up the log."),
+    BATCH_SIZE(
+            Area.STREAMS,
+            "Limits only the number of messages in an atomic batch.",
+            "Allows 4 000 000 bytes with subjects and headers, and 1 MB for each message. The error for more is 10199.",
+            "An atomic batch is one log entry."),
+    BATCH_OWNER(
+            Area.STREAMS,
+            "Keeps an open batch on the leader of its stream, and limits the batches of all users together.",
+            "Keeps it on the node of its client, and limits each user. A client that moves to another node gets the error 10176 or 10208,"
+                    + " and must begin a new batch.",
+            "A batch survives a leader change, and no user can block another."),
+    COUNTER_SIZE(
+            Area.STREAMS,
+            "Has counters of any size.",
+            "Allows [128 digits, and about 200 sources](jetstream.md#counters) of one counter.",
+            "Every node does the arithmetic on its apply thread."),
+    SCHEDULE_LOCAL_ZONE(
+            Area.STREAMS,
+            "Accepts the time zone `Local` in a schedule.",
+            "Refuses it.",
+            "The zones of the nodes may differ."),
+    FAILED_RESTORE(
+            Area.STREAMS,
+            "Can leave a part of a stream behind when a restore fails.",
+            "Shows the stream only when it is complete. Refuses impossible timestamps, and corrects impossible positions of consumers.",
+            "Clients must not take a partial stream for the whole."),
+
+    COPY_WITHOUT_CONSUMER(
+            Area.COPIES,
+            "Copies within an account through a consumer, and finds the position of a source in the copied messages.",
+            "Stores the position with the copies, and in backups. The origin shows no consumer, and with `interest` or `workqueue` keeps a"
+                    + " message until it is copied.",
+            "Each message is copied exactly once."),
+    REPUBLISH_CHAIN(
+            Area.COPIES,
+            "Stores a republished message in another stream however often it was republished, also in a loop.",
+            "Stores it only if it was republished for the first time.",
+            "A loop would fill the log."),
+
+    UNLIMITED_ACK_PENDING(
+            Area.CONSUMERS,
+            "Accepts `max_ack_pending: -1` in spite of a limit of the server, the account or the stream.",
+            "Lowers it to the limit, and refuses it with `pedantic`.",
+            "The limit would have no effect."),
+    REDELIVERY_AFTER_FAILOVER(
+            Area.CONSUMERS,
+            "Replicates each delivery before it sends the message.",
+            "Records deliveries afterwards. So [after a leader change](jetstream.md#redelivery-after-a-leader-change), a delivery count"
+                    + " can be too high, and the consumer sequence can have a gap.",
+            "A delivery does not wait for an fsync."),
+    CONSUMER_EXTENSIONS(
+            Area.CONSUMERS,
+            "Stores metadata that begins with `stanchion.`, and ignores it.",
+            "Reads [order per key](order-per-key.md) and [dead letters](jetstream-dead-letters.md) from it.",
+            "Unchanged client libraries can use these features."),
+
+    ACK_SAMPLES(
+            Area.ADVISORIES,
+            "Samples acks at random.",
+            "Samples them evenly. `ack_time` is accurate to 10 ms.",
+            "The leader keeps one time for messages that it delivers together."),
+
+    MQTT_STREAMS(
+            Area.MQTT,
+            "Keeps sessions and retained messages in streams that clients can change.",
+            "Has [two streams](mqtt.md#operation) of another format, which only the server writes. An import copies neither sessions nor"
+                    + " retained messages.",
+            "A client must not forge the session of another user."),
+    MQTT_OVER_LINKS(
+            Area.MQTT,
+            "Shares sessions and retained messages over links, and can keep them in the `js_domain` of another server.",
+            "Keeps them in one cluster. A leaf node needs its own JetStream.",
+            "A session is stored through the log of its cluster."),
+    MQTT_SESSION_OWNER(
+            Area.MQTT,
+            "Gives a session to any user who names its client ID.",
+            "Gives another user with permissions [a separate session](mqtt.md#logins), unless its `client_ids` name the ID.",
+            "A client ID is no secret."),
+    MQTT_QOS_THROUGH_SERVICE_IMPORT(
+            Area.MQTT,
+            "Can keep the QoS of a message that a service import brings to another account.",
+            "Delivers it there with QoS 0.",
+            "The message is stored for the sessions of its own account."),
+    MQTT_QOS2_AT_PUBLISH(
+            Area.MQTT,
+            "Passes a message with QoS 2 on at its PUBREL.",
+            "Passes it on at its PUBLISH.",
+            "MQTT allows both, and the message is stored only once."),
+    MQTT_MAPPED_WILL(
+            Area.MQTT,
+            "Does not apply the subject mappings of a named account to wills.",
+            "Applies them.",
+            "A will reaches the same subscribers as other messages on its topic."),
+    MQTT_PARENT_FILTER(
+            Area.MQTT,
+            "Refuses the filter `a/#` if the user may subscribe to `a.>` but not to `a`.",
+            "Grants it, without the messages of `a`.",
+            "Other wildcard subscriptions also get just the permitted messages."),
+    MQTT_HEADERS(
+            Area.MQTT,
+            "Shows NATS subscribers the header `Nmqtt-Pub`.",
+            "Adds `Nmqtt-Stored` with QoS 1 and 2, and `Nats-Msg-Id` with QoS 2.",
+            "Sessions and streams recognize duplicates by them."),
+    MQTT_SPARKPLUG(
+            Area.MQTT,
+            "Retains the NBIRTH and DBIRTH messages of Sparkplug B under `$sparkplug/certificates`.",
+            "Treats the messages of Sparkplug B like all others.",
+            "This optional part of Sparkplug is not implemented."),
+
+    LINK_COMPRESSION(
+            Area.LINKS,
+            "Compresses leaf links and routes, and has a pool of routes to each server.",
+            "Uses one connection, and compresses only with `ws_compression`.",
+            "Both are optional, and the servers agree on them in the handshake."),
+    LEAF_STORED_SUBJECT(
+            Area.LINKS,
+            "Checks the permissions of a leaf link only for the deliver subject of a JetStream delivery.",
+            "[Checks the stored subject too](leaf-nodes.md#permissions), and logs a dropped delivery.",
+            "Clients see the stored subject, so a link could forge a denied subject."),
+    LEAF_SUBJECT_LENGTH(
+            Area.LINKS,
+            "Accepts longer subjects from a leaf link.",
+            "Drops and logs a message or subscription whose subjects together exceed twice `max_control_line`.",
+            "A leaf node must not exceed the line limit of the links that all accounts share."),
+    ROUTE_IMPORT_PERMISSIONS(
+            Area.LINKS,
+            "Applies `import` of a route only to subscriptions.",
+            "Also checks each message that comes in.",
+            "A subscriber to `>` must get nothing that `import` denies."),
+    LINK_FLOOD(
+            Area.LINKS,
+            "Lets all accounts wait behind one account that floods a route or a gateway.",
+            "[Drops plain messages of that account](super-cluster.md#accounts-queue-groups-and-requests) at a delay of 0.6 s, and warns.",
+            "These protocols have no flow control by account."),
+    ROUTE_CONNECTION_LIMIT(
+            Area.LINKS,
+            "Counts the clients of all routed servers against `max_connections` of an account.",
+            "Does not count the clients of a nats-server.",
+            "The nodes take counts only from each other."),
+
+    TRACE_ONLY_WITHOUT_DESTINATION(
+            Area.TRACING,
+            "Delivers a message with `Nats-Trace-Only` that has no trace destination.",
+            "Does not deliver it.",
+            "The publisher has asked for no delivery."),
+    TRACE_OF_STREAMS(
+            Area.TRACING,
+            "Traces a message on the leader of its stream, with all checks, and lists the JetStream API as a receiver.",
+            "With `Nats-Trace-Only`, reports only errors that follow from the configuration, and sends no reply. Does not tell whether a"
+                    + " batch is stored. For the subjects of an API, `nats trace` prints \"No active interest\".",
+            "Sequences, message IDs and storage limits are checked in the log, and a trace writes nothing."),
+    TRACE_EVENTS(
+            Area.TRACING,
+            "Compresses events on request, has `nointerest`, lists a link that denies the message, and traces a message above"
+                    + " `max_payload`.",
+            "Does none of these.",
+            "An event lists the receivers that routing has found."),
+    TRACE_FROM_OLD_SERVERS(
+            Area.TRACING,
+            "Traces messages from servers of any version.",
+            "Sends no event for a message from a nats-server before 2.11, or one that has crossed accounts on 2.11 to 2.14. Does not pass"
+                    + " on its `Nats-Trace-Origin-Account`.",
+            "The publisher's permission for the destination is unknown."),
+    LATENCY_STATUS(
+            Area.TRACING,
+            "Publishes status 408 when the requester unsubscribes, and names a responder behind a second import.",
+            "Publishes 408 when the answer arrives or times out, and does not name that responder.",
+            "Each import measures only its own requests and answers."),
+    LATENCY_SUBJECT(
+            Area.TRACING,
+            "Accepts nearly any subject for latency metrics.",
+            "Refuses one that begins with `$`, `_STAN.` or `_GR_.`. In a JWT, such a subject turns the measurement off.",
+            "A metric must not act as a request to the server."),
+    EVENT_RATE(
+            Area.TRACING,
+            "Publishes any number of latency metrics and trace events.",
+            "Publishes 4 MB per second for each account on each node, about 6000 metrics, so lower `sampling` for a busy service. When"
+                    + " memory is short, the oldest unanswered requests get no metric.",
+            "A small message can cause large events."),
+
+    JSZ_TOTALS(
+            Area.MONITORING,
+            "Reports its own share of the streams in `/jsz`.",
+            "Reports [the same totals on every node](monitoring.md#jetstream).",
+            "Every node stores every stream."),
+    HIDDEN_INBOXES(
+            Area.MONITORING,
+            "Shows inboxes and deliver subjects on the monitoring port.",
+            "Hides them while a user has `permissions`.",
+            "The pages have no login."),
+    ACCOUNTZ_WEIGHTS(
+            Area.MONITORING,
+            "Shows the weights of a mapping as running totals in `/accountz`.",
+            "Shows them as configured.",
+            "An operator compares them with the file."),
+    MQTT_PROTOCOL_TRACE(
+            Area.MONITORING,
+            "Logs MQTT packets in the protocol trace.",
+            "Logs only the NATS protocol.",
+            "The trace prints protocol lines, and MQTT is binary.");
+
+    /** A section of the page. */
+    public enum Area {
+        SETTINGS("Settings"),
+        LOGINS("Logins and permissions"),
+        AUTH_CALLOUT("Auth callout"),
+        TLS("TLS"),
+        OCSP("OCSP"),
+        PLAIN_NATS("Plain NATS"),
+        ACCOUNTS("Accounts"),
+        MAPPINGS("Subject mappings"),
+        JETSTREAM("JetStream"),
+        STREAMS("Streams"),
+        COPIES("Mirrors, sources and republish"),
+        CONSUMERS("Consumers"),
+        ADVISORIES("Advisories"),
+        MQTT("MQTT"),
+        LINKS("Links"),
+        TRACING("Tracing and latency"),
+        MONITORING("Monitoring");
+
+        private final String title;
+
+        Area(String title) {
+            this.title = title;
+        }
+
+        public String title() {
+            return title;
+        }
+    }
+
+    private final Area area;
+    private final String natsServer;
+    private final String stanchion;
+    private final String reason;
+
+    Difference(Area area, String natsServer, String stanchion, String reason) {
+        this.area = area;
+        this.natsServer = natsServer;
+        this.stanchion = stanchion;
+        this.reason = reason;
+    }
+
+    public Area area() {
+        return area;
+    }
+
+    public String natsServer() {
+        return natsServer;
+    }
+
+    public String stanchion() {
+        return stanchion;
+    }
+
+    public String reason() {
+        return reason;
+    }
+}
