@@ -98,11 +98,6 @@ public enum Difference {
             "Lets the `no_auth_user` leave out CONNECT.",
             "Needs CONNECT, which all client libraries send.",
             "The service decides by the fields of CONNECT."),
-    CALLOUT_THROUGH_IMPORT(
-            Area.AUTH_CALLOUT,
-            "Lets requests follow a service import.",
-            "Needs the service to be a client of the callout's account.",
-            "Requests contain passwords, so they stay in that account."),
     CALLOUT_UNKNOWN_ACCOUNT(
             Area.AUTH_CALLOUT,
             "Starts with an `account` that does not exist.",
@@ -266,7 +261,7 @@ public enum Difference {
             "The counters are not replicated."),
     RESERVED_SUBJECTS(
             Area.JETSTREAM,
-            "Lets a stream capture inboxes and the deliveries of consumers, and lets clients set `Nats-Stream-Source`.",
+            "Lets a stream capture inboxes and the requests of an auth callout, and lets clients set `Nats-Stream-Source`.",
             "Keeps [some subjects and that header](jetstream.md#permissions) from all users.",
             "A stream must not read the replies of other users, or send requests in the name of the server."),
 
@@ -318,10 +313,15 @@ public enum Difference {
             "Stores the position with the copies, and in backups. The origin shows no consumer, and with `interest` or `workqueue` keeps a"
                     + " message until it is copied.",
             "Each message is copied exactly once."),
+    STORED_DELIVERIES(
+            Area.COPIES,
+            "Lets a stream store the heartbeats and statuses of a consumer, and responses to other accounts. Stores a delivery under any original subject.",
+            "Stores none of these. Uses the deliver subject if the original subject could bypass a permission or an export.",
+            "A status is no message. No permission has checked these subjects."),
     REPUBLISH_CHAIN(
             Area.COPIES,
             "Stores a republished message in another stream however often it was republished, also in a loop.",
-            "Stores it only if it was republished for the first time.",
+            "Stores it only if it was republished at most 8 times, and logs the drop.",
             "A loop would fill the log."),
 
     UNLIMITED_ACK_PENDING(
@@ -329,6 +329,11 @@ public enum Difference {
             "Accepts `max_ack_pending: -1` in spite of a limit of the server, the account or the stream.",
             "Lowers it to the limit, and refuses it with `pedantic`.",
             "The limit would have no effect."),
+    ACKS_THROUGH_WILDCARD_IMPORT(
+            Area.CONSUMERS,
+            "Passes the acks of an exporter to the consumers of an account that imports the stream `>`.",
+            "Needs an import that names `$JS`.",
+            "An ack would also settle a message of the importer's consumer with the same name."),
     REDELIVERY_AFTER_FAILOVER(
             Area.CONSUMERS,
             "Replicates each delivery before it sends the message.",
@@ -399,6 +404,11 @@ public enum Difference {
             "Compresses leaf links and routes, and has a pool of routes to each server.",
             "Uses one connection, and compresses only with `ws_compression`.",
             "Both are optional, and the servers agree on them in the handshake."),
+    INBOXES_AT_RESTRICTED_SPOKE(
+            Area.LINKS,
+            "Tells a leaf node with permissions every inbox to which it may publish.",
+            "Hides [the inboxes behind other links](leaf-nodes.md) while the account offers NATS Streaming to links.",
+            "The leaf node could forge streaming deliveries to those inboxes."),
     LEAF_STORED_SUBJECT(
             Area.LINKS,
             "Checks the permissions of a leaf link only for the deliver subject of a JetStream delivery.",

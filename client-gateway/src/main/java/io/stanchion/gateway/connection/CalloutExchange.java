@@ -2,6 +2,7 @@ package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -19,6 +20,7 @@ import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.XkeyBox;
 import io.stanchion.gateway.security.jwt.ConfiguredCalloutVerifier;
+import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -134,7 +136,8 @@ public final class CalloutExchange {
                 () -> refuse("the auth callout service in the account "
                         + login.service().account() + " has not answered within " + timeoutMillis
                         + " ms (authorization.timeout)"));
-        router.publish(new Message(REQUESTS, reply, request.headerBytes(), request.content()));
+        ServerSender sender = new ServerSender(ServerSender.Kind.CALLOUT, Login.ANONYMOUS);
+        router.publishOrQueue(new Message(REQUESTS, reply, request.headerBytes(), request.content(), null, sender));
         request.content().release();
     }
 

@@ -236,8 +236,8 @@ final class ClientProtocolHandler implements NatsSink {
 
     /** Acks never wait, because they do not go through the log. A large message has waited for its memory already. */
     private boolean mustWaitForService(SubjectMatch match, PublishFrame frame) {
-        return match.reachesLog()
-                && gateway.isSaturatedFor(connection)
+        return gateway.isSaturatedFor(connection)
+                && match.reachesLog()
                 && !authorizer.router().streaming().isAck(match.subject())
                 && !frame.isLarge()
                 && !readThrottle.tryCharge(frame.contentLength());

@@ -9,8 +9,9 @@ import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.account.ResponderTimer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.trace.MessageTrace;
@@ -53,10 +54,7 @@ final class ClientSubscription implements Subscriber, TraceAware {
     /** Whether a streaming library may read this subscription. Other users may then send only replies to the client's plain requests. */
     private volatile boolean mayBeStreaming;
 
-    private @Nullable SubscriptionHandle interest;
-
-    /** The subscriptions in the accounts from which this account imports streams. */
-    private @Nullable SubscriptionHandle imported;
+    private AccountSubscriptions.@Nullable Subscription interest;
 
     /** Bytes charged to {@link ClientMemoryQuota} for this subscription. */
     private long memoryBytes;
@@ -132,22 +130,17 @@ final class ClientSubscription implements Subscriber, TraceAware {
         if (interest != null) {
             interest.close();
         }
-        if (imported != null) {
-            imported.close();
-        }
     }
 
-    /** Called when the router knows the subscription. Messages may have arrived before. */
-    void open(SubscriptionHandle opened) {
-        interest = opened;
+    /** Messages may arrive before this method returns. */
+    void open() {
+        interest = authorizer.account().subscriptions().subscribe(pattern, queueGroup, SubscriptionScope.CLUSTER, this);
     }
 
-    /** Subscribes to the account's current imports, replacing the previous import subscriptions. */
-    void subscribeToImports() {
-        if (imported != null) {
-            imported.close();
+    void renewImports() {
+        if (interest != null) {
+            interest.renewImports();
         }
-        imported = authorizer.account().subscribeToImports(pattern, queueGroup, this);
     }
 
     @Override

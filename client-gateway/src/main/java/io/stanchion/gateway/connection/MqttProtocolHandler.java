@@ -297,8 +297,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         postponedSubject = match == null ? null : match.subject();
         boolean isStored = qos > 0 || retain;
         if (match != null
-                && (isStored || match.reachesLog())
                 && gateway.isSaturatedFor(connection)
+                && (isStored || match.reachesLog())
                 && !readThrottle.tryCharge(packetBytes)) {
             readThrottle.waitForService();
             return false;

@@ -7,9 +7,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionOwner;
-import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
@@ -97,7 +95,7 @@ final class SubscriptionTable implements SubscriptionOwner {
             return refused(pattern, null) + ", too many tokens";
         }
         if (bySid.size() >= subscriptionsMax()
-                || (group != null && !authorizer.account().hasRoomInImports(pattern, group))) {
+                || (group != null && !authorizer.account().subscriptions().hasRoomInImports(pattern, group))) {
             authorizer
                     .router()
                     .limitCounters()
@@ -180,16 +178,13 @@ final class SubscriptionTable implements SubscriptionOwner {
         lastReserved = null;
         writer.loopContext().traffic().subscriptionsTotal.add(1);
         count(1);
-        SubscriptionHandle interest =
-                authorizer.router().subscribe(pattern, group, SubscriptionScope.CLUSTER, subscription);
-        subscription.open(interest);
-        subscription.subscribeToImports();
+        subscription.open();
         return true;
     }
 
     long memoryBytes(Subject pattern, @Nullable Subject group, Subject sid) {
         long bytes = SubscriptionHeapCost.local(pattern, group, sid);
-        for (Subject imported : authorizer.account().importedPatterns(pattern)) {
+        for (Subject imported : authorizer.account().subscriptions().importedPatterns(pattern)) {
             bytes += SubscriptionHeapCost.local(imported, group, sid);
         }
         return bytes;
@@ -225,7 +220,7 @@ final class SubscriptionTable implements SubscriptionOwner {
             return;
         }
         subscription.charge(bytes);
-        subscription.subscribeToImports();
+        subscription.renewImports();
     }
 
     /** Does nothing if the subscription is not in the table any more. */

@@ -1,7 +1,10 @@
 package io.stanchion.gateway.core;
 
-/** A client of another account, whose message has passed a service import. */
+/** A client of another account, whose message has passed an import. */
 public interface CrossAccountSender extends PublishingClient {
+    /** The sender in its own account. Its permissions mean nothing in this account. */
+    PublishingClient client();
+
     /** The account that has sent the request, and waits for the queues that the request fills. Empty for a reply. */
     String importer();
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     content, and releases it when done. Several threads may read one message at the same time, so readers use absolute indices or a
  *     duplicate.
  * @param term the term of the leader that delivers the message to a streaming subscriber; null for every other message
- * @param sender the client that has published the message; null if a service of the cluster published it
+ * @param sender the client that has published the message, or a {@link ServerSender}; null for the responses and deliveries of the cluster
  * @param recipient the user for whom the streaming service or JetStream sends the message, or who alone may receive a reply; otherwise null
  */
 public record Message(
@@ -80,9 +80,19 @@ public record Message(
         return sender instanceof CrossAccountSender importing ? importing.importer() : "";
     }
 
+    /** The sender before any import. */
+    public @Nullable PublishingClient originalSender() {
+        return sender instanceof CrossAccountSender foreign ? foreign.client() : sender;
+    }
+
     /** The same message with other subjects. It shares the content. */
     public Message withSubjects(Subject otherSubject, @Nullable Subject otherReply) {
         return new Message(otherSubject, otherReply, headerBytes, content, term, sender, recipient);
+    }
+
+    /** The same message from another sender. It shares the content. */
+    public Message withSender(PublishingClient other) {
+        return new Message(subject, reply, headerBytes, content, term, other, recipient);
     }
 
     /** A response or heartbeat of the streaming service to a client with this login. */

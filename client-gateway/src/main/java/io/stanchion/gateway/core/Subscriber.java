@@ -28,6 +28,11 @@ public interface Subscriber {
         return Login.ANONYMOUS;
     }
 
+    /** False if this stream ignores what JetStream sends to a subject that matches its pattern. */
+    default boolean storesDeliveriesTo(Subject subject) {
+        return true;
+    }
+
     /** False while the backlog of this subscriber is so large that publishers should apply back-pressure. */
     default boolean isWritable() {
         return true;

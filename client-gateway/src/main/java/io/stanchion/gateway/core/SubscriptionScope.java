@@ -14,5 +14,10 @@ public enum SubscriptionScope {
     /** Like {@link #NODE}, for the subjects of a JetStream stream. Their publishers are paused while the log is saturated. */
     STREAM,
     /** Like {@link #NODE}, for the services that an account imports. Requests from routes and from other clusters do not reach them. */
-    IMPORT
+    IMPORT;
+
+    /** Whether the subscriber acts on requests. Such a subscriber gets no message of a {@link ServerSender}. */
+    public boolean isService() {
+        return this == SERVICE || this == NODE;
+    }
 }

@@ -5,14 +5,13 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.JetStreamError;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -79,12 +78,9 @@ final class ApiDispatcher {
 
     private boolean onAliasPut(Message put, String alias) {
         Subject key = Subject.of(pathOf(put, alias));
-        List<Subscriber> subscribers = new ArrayList<>();
-        router.forEachPlain(key, subscribers::add);
-        return isPermitted(put, key)
-                && subscribers.stream()
-                        .filter(StreamPublishHandler.class::isInstance)
-                        .anyMatch(stream -> stream.deliver(put.withSubjects(key, put.reply())));
+        return !(put.sender() instanceof ServerSender)
+                && isPermitted(put, key)
+                && router.publishInCluster(put.withSubjects(key, put.reply()));
     }
 
     private static boolean isPermitted(Message request, Subject subject) {

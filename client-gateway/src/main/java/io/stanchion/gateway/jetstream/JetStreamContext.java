@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  */
 public record JetStreamContext(
         String account,
-        Router router,
+        AccountSubscriptions subscriptions,
         StreamLog log,
         LeaderRpcClient leader,
         PrefetchedDeliveries prefetched,
@@ -38,12 +39,16 @@ public record JetStreamContext(
         JetStreamChannelView exposed,
         JetStreamResources resources) {
 
+    public Router router() {
+        return subscriptions.router();
+    }
+
     PublisherIds publishers() {
         return resources.publishers(account);
     }
 
     ChannelAuthorizer channelAccess() {
-        return new ChannelAuthorizer(router, exposed);
+        return new ChannelAuthorizer(router(), exposed);
     }
 
     LeaderRequest.Builder newRequest(Login login) {

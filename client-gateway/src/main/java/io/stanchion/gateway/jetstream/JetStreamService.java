@@ -115,7 +115,7 @@ public final class JetStreamService implements AutoCloseable {
 
     private StreamInterests newStream(String name) {
         return new StreamInterests(
-                context.router(),
+                context.subscriptions(),
                 name,
                 new StreamPublishHandler(publishing, name),
                 new JetStreamAckHandler(context, responses, pulls, name));

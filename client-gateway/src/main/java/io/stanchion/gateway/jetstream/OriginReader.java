@@ -141,7 +141,7 @@ public final class OriginReader {
         connectedNanos = nowNanos;
         extendTimeout(nowNanos);
         Subject reply = OriginApi.newReplySubject();
-        subscriptions.add(context.account.router().subscribe(reply, null, SubscriptionScope.CLUSTER, opened::onReply));
+        subscriptions.add(context.account.subscriptions().subscribe(reply, SubscriptionScope.CLUSTER, opened::onReply));
         String expected = context.isMirror || isRecreated ? "" : position.getOriginIdentity();
         boolean isSent = source.hasConsumer()
                 ? api.tryReset(stableName, expected, reply)
@@ -159,8 +159,7 @@ public final class OriginReader {
 
     private Subject subscribe(OriginSession opened) {
         Subject subject = api.newDeliverSubject(context.isMirror ? 'M' : 'S');
-        subscriptions.add(context.account.router().subscribe(subject, null, SubscriptionScope.CLUSTER, opened));
-        subscriptions.add(context.account.subscribeToImports(subject, null, opened));
+        subscriptions.add(context.account.subscriptions().subscribe(subject, SubscriptionScope.CLUSTER, opened));
         return subject;
     }
 

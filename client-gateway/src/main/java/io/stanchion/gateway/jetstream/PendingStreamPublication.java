@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.ExportingClient;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.StreamLog;
@@ -69,7 +70,9 @@ class PendingStreamPublication implements StreamPublication, Runnable {
         this.conditions = conditions;
         this.publisher = stream.context().publishers().of(sender);
         this.order = sender.publishOrder();
-        this.link = Caller.linkOf(message);
+        this.link = sender instanceof ExportingClient exporting && exporting.client() instanceof LinkAsSender ofExporter
+                ? ofExporter
+                : Caller.linkOf(message);
         this.linkEpoch = link == null ? 0 : link.epoch();
         this.command = isLarge
                 ? stream.command().toBuilder()

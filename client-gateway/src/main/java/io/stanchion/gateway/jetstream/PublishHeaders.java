@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.HeaderBlock;
@@ -29,7 +30,7 @@ final class PublishHeaders {
         HeaderBlock headers = message.headers();
         // A restore takes the positions of sources from this header.
         ApiException.refuseIf(
-                headers.has(SourceHeaders.NAME) && !RepublishSender.isSenderOf(message),
+                headers.has(SourceHeaders.NAME) && !ServerSender.isOriginOf(message),
                 JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
         boolean isAnySet = false;

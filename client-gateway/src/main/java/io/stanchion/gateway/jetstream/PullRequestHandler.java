@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.RequesterInbox;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.LeaderReply;
@@ -66,6 +67,12 @@ final class PullRequestHandler {
         pull.setInbox(UnsafeByteOperations.unsafeWrap(inbox.subject().array()))
                 .setRequester(inbox.recipient().toRequester())
                 .setConnection(System.identityHashCode(sender.publishOrder()));
+        RequesterInbox original = context.subscriptions().inboxOf(request);
+        if (original != null) {
+            pull.setImporter(original.account())
+                    .setImporterInbox(
+                            UnsafeByteOperations.unsafeWrap(original.subject().array()));
+        }
         LeaderRequest call = context.newRequest(inbox.recipient().login())
                 .setConsumer(ConsumerRequest.newBuilder()
                         .setStream(stream)

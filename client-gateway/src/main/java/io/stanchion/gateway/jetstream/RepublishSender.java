@@ -3,13 +3,12 @@ package io.stanchion.gateway.jetstream;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
-import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
@@ -18,8 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes stored messages as {@code republish} in the configuration of their stream asks. They have no sender, so no service takes them for
- * requests. Another stream stores a message only when it is republished for the first time, so no configuration can form a loop. Thread-safe.
+ * Publishes stored messages as {@code republish} in the configuration of their stream asks. Thread-safe.
  */
 public final class RepublishSender {
     private static final AuthorizedRecipient ANYONE = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
@@ -27,7 +25,8 @@ public final class RepublishSender {
     /** Any user may have configured the stream, so a streaming inbox must not trust its messages. */
     private static final AuthorizedRecipient UNTRUSTED = AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
 
-    private static final PublishingClient SERVER = PublishingClient.remote("");
+    /** No stream stores a message that was republished more often. */
+    static final int HOPS_MAX = 8;
 
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
 
@@ -67,7 +66,7 @@ public final class RepublishSender {
                 message,
                 isHeadersOnly ? List.of(last, "Nats-Msg-Size: " + dataBytes) : List.of(last));
         int bytes = headers.size() + (isHeadersOnly ? 0 : dataBytes);
-        MemoryCharge charge = context.newCharge(SERVER);
+        MemoryCharge charge = context.newCharge(ServerSender.EVENTS);
         if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !charge.tryResize(bytes)) {
             return false;
         }
@@ -80,29 +79,26 @@ public final class RepublishSender {
             }
         }
         if (body != null) {
-            boolean isFirstTime = !HeaderBlock.of(message.getHeaders()).hasPrefix(LAST_SEQUENCE);
             ApiResponseSender.withBuffer(headers.concat(body), charge, content -> {
                 AuthorizedRecipient recipient = InboxPrefix.of(subject) == null ? ANYONE : UNTRUSTED;
-                router.publish(new ReplyAddress(subject, recipient).message(headers.size(), content));
-                if (isFirstTime) {
-                    passToStreams(new Message(subject, null, headers.size(), content, null, SERVER));
-                }
+                router.publishOrQueue(new Message(
+                        subject,
+                        null,
+                        headers.size(),
+                        content,
+                        null,
+                        new ServerSender(ServerSender.Kind.REPUBLISH, recipient.login()),
+                        recipient));
             });
         }
         return true;
     }
 
-    /** For a message that has reached a stream. The messages of other nodes' clients never do. */
-    static boolean isSenderOf(Message message) {
-        return SERVER.equals(message.sender());
-    }
-
-    /** The sender has no permissions, so an exposed channel of NATS Streaming refuses the message. */
-    private void passToStreams(Message message) {
-        context.router().forEachPlain(message.subject(), subscriber -> {
-            if (subscriber instanceof StreamPublishHandler stream) {
-                stream.deliver(message);
-            }
-        });
+    /** Whether streams have republished this message so often that they probably form a cycle. Each time adds the same headers again. */
+    static boolean isInCycle(Message message) {
+        return message.headers().lines().stream()
+                        .filter(line -> line.startsWith(LAST_SEQUENCE))
+                        .count()
+                > HOPS_MAX;
     }
 }

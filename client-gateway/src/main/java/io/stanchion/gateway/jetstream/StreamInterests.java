@@ -3,7 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.Set;
  * behind a link. Guarded by the {@link JetStreamService}.
  */
 final class StreamInterests {
-    private final Router router;
+    private final AccountSubscriptions subscriptions;
     private final StreamPublishHandler capture;
     private final JetStreamAckHandler acks;
     private final List<SubscriptionHandle> consumers;
@@ -26,22 +26,21 @@ final class StreamInterests {
 
     private volatile String placementCluster = "";
 
-    StreamInterests(Router router, String name, StreamPublishHandler capture, JetStreamAckHandler acks) {
-        this.router = router;
+    StreamInterests(
+            AccountSubscriptions subscriptions, String name, StreamPublishHandler capture, JetStreamAckHandler acks) {
+        this.subscriptions = subscriptions;
         this.capture = capture;
         this.acks = acks;
         // MQTT sessions acknowledge through StreamAccess. The ack of a client could delete a session or its messages.
         this.consumers = InternalStreams.contains(name)
                 ? List.of()
                 : List.of(
-                        router.subscribe(
+                        subscriptions.subscribe(
                                 Subject.of(JetStreamAckHandler.ACKS + name + ".>"),
-                                null,
                                 SubscriptionScope.NODE,
                                 acks::onAck),
-                        router.subscribe(
+                        subscriptions.subscribe(
                                 Subject.of(JetStreamAckHandler.FLOW_CONTROL + name + ".*.*"),
-                                null,
                                 SubscriptionScope.NODE,
                                 acks::onFlowControl));
     }
@@ -60,7 +59,7 @@ final class StreamInterests {
         capture.configure(config);
         for (String subject : config.getSubjectsList()) {
             bySubject.computeIfAbsent(
-                    subject, added -> router.subscribe(Subject.of(added), null, SubscriptionScope.STREAM, capture));
+                    subject, added -> subscriptions.subscribe(Subject.of(added), SubscriptionScope.STREAM, capture));
         }
         Set<String> removed = new HashSet<>(bySubject.keySet());
         config.getSubjectsList().forEach(removed::remove);

@@ -1,14 +1,19 @@
 package io.stanchion.gateway.jetstream;
 
 import io.netty.util.concurrent.FastThreadLocal;
+import io.stanchion.gateway.core.CrossAccountSender;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.account.ExportingClient;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceAware;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
@@ -92,15 +97,15 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
     }
 
     @Override
-    public boolean deliver(Message message, @Nullable MessageTrace trace) {
-        Subject subject = message.subject();
-        if (SubjectAuthorizer.isInternal(subject)
-                || context.router().streaming().isRequest(subject)) {
+    public boolean deliver(Message routed, @Nullable MessageTrace trace) {
+        if (!isStorable(routed.subject()) || (ServerSender.isOriginOf(routed) && !admitsFromServer(routed))) {
             return false;
         }
-        if (hasChangedSubjects && isRepeated(message)) {
+        if (hasChangedSubjects && isRepeated(routed)) {
             return true;
         }
+        Subject reply = routed.reply();
+        Message message = reply != null && JetStreamDelivery.isAckSubject(reply) ? ofDelivery(routed) : routed;
         Subject fastBatch = RequestInfoHeader.fastBatchReplyOf(message);
         Message rewritten = message.headerBytes() == 0 ? null : tryRewriteHeaders(message);
         if (rewritten != null) {
@@ -113,6 +118,60 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             take(message, fastBatch, trace);
         }
         return true;
+    }
+
+    private boolean isStorable(Subject subject) {
+        return !SubjectAuthorizer.isInternal(subject)
+                && !context.router().streaming().isRequest(subject);
+    }
+
+    /** Without {@code strict_permissions}, any user can name any deliver subject. That must not be a way into a channel. */
+    @Override
+    public boolean storesDeliveriesTo(Subject subject) {
+        return isStorable(subject) && !context.channelAccess().exposed().isExposed(subject.toString());
+    }
+
+    /** A consumer that feeds this stream waits for the log, as a client does. */
+    @Override
+    public boolean isWritable() {
+        return !context.log().isSaturated();
+    }
+
+    private boolean admitsFromServer(Message message) {
+        if (RepublishSender.isInCycle(message)) {
+            context.router()
+                    .limitCounters()
+                    .record(
+                            Limit.REPUBLISH_CYCLE,
+                            "stream {} does not store a message that was republished more than {} times; remove the cycle of republish destinations",
+                            fullName,
+                            RepublishSender.HOPS_MAX);
+            return false;
+        }
+        boolean isStatus = message.headerBytes() == message.content().readableBytes()
+                && message.headers().toString().startsWith("NATS/1.0 ");
+        return !isStatus
+                && (!ServerSender.is(message.originalSender(), ServerSender.Kind.ADDRESSED)
+                        || storesDeliveriesTo(message.subject()));
+    }
+
+    /** A delivery of a consumer is stored under its original subject, unless that could bypass a permission. A PubAck would be no ack, so none is sent. */
+    private Message ofDelivery(Message delivery) {
+        Subject original = JetStreamDelivery.forClient(delivery).subject();
+        boolean isKept = !context.hasStrictPermissions().getAsBoolean()
+                && config.getChannel().isEmpty()
+                && original.isPattern()
+                && original.isLiteral()
+                && storesDeliveriesTo(original)
+                && !isBeyondImport(delivery, original);
+        return delivery.withSubjects(isKept ? original : delivery.subject(), null);
+    }
+
+    /** Another account must not write to a subject of this stream, such as a key, that is not shared with that account. */
+    private boolean isBeyondImport(Message delivery, Subject original) {
+        return delivery.sender() instanceof CrossAccountSender
+                && config.getSubjectsList().stream()
+                        .anyMatch(own -> Subject.of(own).matches(original));
     }
 
     /** A stored message must not be traced again when it is delivered. */
@@ -215,7 +274,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
         PublishConditions.Builder conditions = message.headerBytes() == 0 ? null : PublishHeaders.read(message, config);
         if (conditions != null
                 && context.hasStrictPermissions().getAsBoolean()
-                && !RepublishSender.isSenderOf(message)) {
+                && !ServerSender.is(message.sender(), ServerSender.Kind.REPUBLISH)) {
             PublishHeaders.authorize(Objects.requireNonNull(message.sender()), conditions, config);
         }
         if (conditions != null && conditions.hasTimers()) {
@@ -249,8 +308,11 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
     /** During an update, a message can match both an old subject and a new one. The router then delivers the same object twice. */
     @SuppressWarnings("ReferenceEquality")
     private static boolean isRepeated(Message message) {
-        boolean isRepeated = LATEST.getIfExists() == message;
+        Message latest = LATEST.getIfExists();
         LATEST.set(message);
-        return isRepeated;
+        return latest == message
+                || (latest != null
+                        && message.sender() instanceof ExportingClient client
+                        && client.isOfSamePublish(latest.sender()));
     }
 }

@@ -238,7 +238,7 @@ class MessageTracingTest {
         Tracer tracer = new Tracer(
                 "A",
                 accounts.tracing(),
-                router::publishTraceEvent,
+                router::publishOrQueue,
                 () -> new MemoryCharge(accounts.global().evictableMemory(), ClientMemoryQuota.Owner.of("A", "", 0)),
                 nanos::get,
                 accounts.limitCounters());
@@ -312,7 +312,9 @@ class MessageTracingTest {
     @ValueSource(booleans = {false, true})
     void shouldNotDeliverThroughAnImportedStream(boolean allowsTrace) {
         share("B", Import.Kind.STREAM, Account.GLOBAL, allowsTrace);
-        accounts.named("B").subscribeToImports(Subject.of("a"), null, message -> forwarded.add(textOf(message)));
+        accounts.named("B")
+                .subscriptions()
+                .subscribe(Subject.of("a"), SubscriptionScope.CLUSTER, message -> forwarded.add(textOf(message)));
         publish(TRACED + ONLY);
         assertThat(forwarded).isEmpty();
         publish(TRACED);

@@ -11,6 +11,8 @@ import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -45,11 +47,7 @@ final class JetStreamFixture implements LeaderRpcClient {
 
     long routerNanos = 1;
     private final MemoryPlan plan = MemoryPlan.ofWholeHeap();
-    final Router router = new Router(
-            bytes -> {},
-            new MemoryCharge(ClientMemoryQuota.forEvictableEntries(plan), ClientMemoryQuota.Owner.of("", "", 0)),
-            () -> routerNanos,
-            plan.limitCounters());
+    final Router router;
     final JetStreamResources resources = new JetStreamResources(
             new FairExecutor(Runnable::run, JetStreamResources.THREADS, () -> 0),
             plan,
@@ -74,10 +72,23 @@ final class JetStreamFixture implements LeaderRpcClient {
     final Queue<Consumer<LeaderReply>> awaitingLeader = new ArrayDeque<>();
 
     JetStreamFixture() {
+        this(null);
+    }
+
+    /** @param account null for a router of its own, with a manual clock */
+    JetStreamFixture(Account account) {
+        router = account != null
+                ? account.router()
+                : new Router(
+                        bytes -> {},
+                        new MemoryCharge(
+                                ClientMemoryQuota.forEvictableEntries(plan), ClientMemoryQuota.Owner.of("", "", 0)),
+                        () -> routerNanos,
+                        plan.limitCounters());
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         service = new JetStreamService(new JetStreamContext(
                 "A",
-                router,
+                account == null ? new AccountSubscriptions(router) : account.subscriptions(),
                 log,
                 this,
                 (bufferKey, acknowledged) -> prefetched.remove(bufferKey + " " + acknowledged)

@@ -4,8 +4,6 @@ import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.Subscriber;
-import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
@@ -20,7 +18,6 @@ import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.core.trace.TracingServer;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.Login;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +38,9 @@ public final class Account {
     /** The default name of the system account. */
     public static final String SYSTEM = "$SYS";
 
-    private static final SubscriptionHandle NOTHING = () -> {};
-
     private final String name;
     private final Router router;
+    private final AccountSubscriptions subscriptions;
     private final Tracer tracer;
     private final ResponderTimer responderTimer;
     private final ClientMemoryQuota evictableMemory;
@@ -59,7 +55,6 @@ public final class Account {
     private volatile boolean limited;
 
     private volatile AccountLimitsAndImports rules = AccountLimitsAndImports.NONE;
-    private volatile List<ImportedStream> streams = List.of();
     private volatile @Nullable String defaultJetStreamDomain;
 
     /** @param onPeerBytes called with the change in the memory that the subscriptions of other nodes use on this node */
@@ -72,8 +67,9 @@ public final class Account {
         this.name = name;
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime, limitCounters);
+        this.subscriptions = new AccountSubscriptions(router);
         this.tracer =
-                new Tracer(name, tracing, router::publishTraceEvent, this::newCharge, System::nanoTime, limitCounters);
+                new Tracer(name, tracing, router::publishOrQueue, this::newCharge, System::nanoTime, limitCounters);
         this.responderTimer = new ResponderTimer(name, tracer, newCharge(), System::nanoTime);
     }
 
@@ -177,42 +173,8 @@ public final class Account {
         announceClients();
     }
 
-    /**
-     * Subscribes to what this account imports from others under subjects that the pattern covers.
-     *
-     * @param queueGroup null for a plain subscription
-     */
-    public SubscriptionHandle subscribeToImports(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
-        List<ImportedStream> present = streams;
-        if (present.isEmpty()) {
-            return NOTHING;
-        }
-        List<SubscriptionHandle> found = new ArrayList<>();
-        for (ImportedStream stream : present) {
-            SubscriptionHandle interest = stream.subscribe(pattern, queueGroup, subscriber);
-            if (interest != null) {
-                found.add(interest);
-            }
-        }
-        return () -> found.forEach(SubscriptionHandle::close);
-    }
-
-    /** False if this would be one queue group too many for an imported stream that the pattern covers. */
-    public boolean hasRoomInImports(Subject pattern, Subject queueGroup) {
-        return streams.stream()
-                .allMatch(stream -> stream.hasRoomFor(queueGroup) || stream.exportedPattern(pattern) == null);
-    }
-
-    /** The patterns of the subscriptions in other accounts that {@link #subscribeToImports} makes for this pattern. */
-    public List<Subject> importedPatterns(Subject pattern) {
-        List<Subject> patterns = new ArrayList<>();
-        for (ImportedStream stream : streams) {
-            Subject exported = stream.exportedPattern(pattern);
-            if (exported != null) {
-                patterns.add(exported);
-            }
-        }
-        return patterns;
+    public AccountSubscriptions subscriptions() {
+        return subscriptions;
     }
 
     /**
@@ -230,10 +192,6 @@ public final class Account {
 
     void detach(AccountLink link) {
         links.remove(link);
-    }
-
-    List<ImportedStream> streams() {
-        return streams;
     }
 
     /** Called with the lock of {@link Accounts}. Returns whether clients have to subscribe to imports again. */
@@ -258,6 +216,7 @@ public final class Account {
             return isOver;
         });
         for (Import each : wanted) {
+            accounts.named(each.exporter()).subscriptions.addImporter(this);
             services.computeIfAbsent(
                     each,
                     added -> new ImportedService(
@@ -272,10 +231,17 @@ public final class Account {
         List<Import> wantedStreams = changed.imports(Import.Kind.STREAM);
         boolean hasChanged = !wantedStreams.equals(before.imports(Import.Kind.STREAM));
         if (hasChanged) {
-            streams = wantedStreams.stream()
-                    .map(each -> new ImportedStream(
-                            each, name, accounts.named(each.exporter()).router()))
-                    .toList();
+            Map<Import, ImportedStream> known = new HashMap<>();
+            subscriptions.streams().forEach(stream -> known.put(stream.definition(), stream));
+            subscriptions.setStreams(wantedStreams.stream()
+                    .distinct()
+                    .map(each -> known.computeIfAbsent(
+                            each,
+                            added -> new ImportedStream(
+                                    added,
+                                    this,
+                                    accounts.named(added.exporter()).router())))
+                    .toList());
             links.forEach(AccountLink::subscribeToImports);
         }
         return hasChanged;

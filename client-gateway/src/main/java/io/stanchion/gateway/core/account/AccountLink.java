@@ -13,7 +13,10 @@ import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.Login;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -154,15 +157,21 @@ public final class AccountLink implements AutoCloseable {
         if (isClosed || !ForwardingTable.allows(kind(), SubscriptionScope.IMPORT)) {
             return;
         }
-        imports.forEach(imported -> imported.close(Runnable::run));
-        imports = account.streams().stream()
-                .map(stream -> new ImportedStreamLink(stream, kind(), peer))
-                .toList();
-        link.interest().forEach((key, weight) -> {
-            for (ImportedStreamLink imported : imports) {
-                imported.onInterestChanged(key.pattern(), key.queueGroup(), weight);
-            }
-        });
+        Map<ImportedStream, ImportedStreamLink> former = new HashMap<>();
+        imports.forEach(imported -> former.put(imported.stream(), imported));
+        List<ImportedStreamLink> present = new ArrayList<>();
+        for (ImportedStream stream : account.subscriptions().streams()) {
+            ImportedStreamLink kept = former.remove(stream);
+            present.add(kept == null ? subscribeTo(stream) : kept);
+        }
+        imports = present;
+        former.values().forEach(imported -> imported.close(Runnable::run));
+    }
+
+    private ImportedStreamLink subscribeTo(ImportedStream stream) {
+        ImportedStreamLink imported = new ImportedStreamLink(stream, kind(), peer);
+        link.interest().forEach((key, weight) -> imported.onInterestChanged(key.pattern(), key.queueGroup(), weight));
+        return imported;
     }
 
     /** Ends the announcements, and forgets the interest of the other server. Idempotent. */

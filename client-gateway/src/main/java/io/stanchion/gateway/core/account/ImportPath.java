@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Relay;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportPath {
     /** Maximum number of hops from the publisher to one subscriber. */
-    static final int LENGTH_MAX = 16;
+    static final int LENGTH_MAX = Relay.CHAIN_MAX;
 
     /** Maximum number of hops of all copies of one message together. */
     static final int HOPS_MAX = 64;

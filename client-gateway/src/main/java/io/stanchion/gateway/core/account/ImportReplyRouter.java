@@ -153,7 +153,10 @@ final class ImportReplyRouter implements AutoCloseable {
         if (answer.isPrivate()) {
             return false; // a client has named this subject as its inbox
         }
-        boolean isLast = rules.isSingle() || answer.content().readableBytes() == 0;
+        Subject reply = answer.reply();
+        // An empty reply ends a series, but a stored message may be empty too.
+        boolean isLast = rules.isSingle()
+                || (answer.content().readableBytes() == 0 && (reply == null || !JetStreamDelivery.isAckSubject(reply)));
         Path path = take(answer.subject(), isLast);
         if (path == null) {
             return false; // a duplicate or late reply
@@ -165,9 +168,8 @@ final class ImportReplyRouter implements AutoCloseable {
             if (hops == null) {
                 return false;
             }
-            sender = ImportedService.Requester.of(sender, hops, "", true);
+            sender = ImportedService.Requester.of(sender, hops, "", true, null);
         }
-        Subject reply = answer.reply();
         Subject back = reply == null ? null : replyInImporter(reply, answer.sender());
         AuthorizedRecipient recipient = path.recipient != null || answer.recipient() == null
                 ? path.recipient

@@ -1,22 +1,26 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.CrossAccountSender;
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
-import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
+import io.stanchion.gateway.core.router.Relay;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceAware;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.Login;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests that this node's clients publish in one account to a service of another account. Each node does that for its own
  * clients. Thread-safe.
  */
-final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
+final class ImportedService implements Relay, TraceAware, AutoCloseable {
     /** Each server sends one event, when its streams have answered. */
     private static final Import.Responses TRACE_EVENTS = new Import.Responses(false, 30_000, false);
 
@@ -51,15 +55,32 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
      *
      * @param path the path by which the request arrived
      * @param isOnBehalf whether the message may be a response or a delivery, whose subject somebody else has chosen
+     * @param reply the reply subject in the importer; null if there is none, or if the message is a reply itself
      */
-    record Requester(PublishingClient client, ImportPath path, String importer, boolean isOnBehalf)
-            implements CrossAccountSender {
+    record Requester(
+            PublishingClient client,
+            ImportPath path,
+            String importer,
+            boolean isOnBehalf,
+            @Nullable Subject reply) implements CrossAccountSender {
         /** In a chain of imports, the first account remains the importer. */
-        static Requester of(PublishingClient sender, ImportPath path, String importer, boolean isOnBehalf) {
-            return sender instanceof Requester before
-                    ? new Requester(
-                            before.client, path, before.importer.isEmpty() ? importer : before.importer, isOnBehalf)
-                    : new Requester(sender, path, importer, isOnBehalf);
+        static Requester of(
+                PublishingClient sender,
+                ImportPath path,
+                String importer,
+                boolean isOnBehalf,
+                @Nullable Subject reply) {
+            if (!(sender instanceof Requester before)) {
+                return new Requester(sender, path, importer, isOnBehalf, reply);
+            }
+            return before.importer.isEmpty()
+                    ? new Requester(before.client, path, importer, isOnBehalf, reply)
+                    : new Requester(before.client, path, before.importer, isOnBehalf, before.reply);
+        }
+
+        @Nullable
+        RequesterInbox inbox() {
+            return reply == null ? null : new RequesterInbox(importer, reply);
         }
 
         @Override
@@ -103,7 +124,8 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
 
         @Override
         public String describe(boolean detailed) {
-            return client.describe(detailed);
+            String described = client.describe(detailed);
+            return described.equals("{}") ? "{\"acc\":" + Json.quote(importer) + "}" : described;
         }
     }
 
@@ -134,7 +156,7 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
     }
 
     /**
-     * Forwards messages of clients, but neither streaming requests nor messages of the cluster itself. A request may return to an account,
+     * Forwards the messages of clients and of a {@link ServerSender}, but no streaming requests. A request may return to an account,
      * but never passes the same import twice.
      *
      * @return false if the other account has no subscriber for the request. The client then receives the no-responders status.
@@ -147,6 +169,17 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
     @Override
     public boolean deliver(Message request, MessageTrace trace) {
         return forward(request, trace);
+    }
+
+    @Override
+    public Router target() {
+        return exporter;
+    }
+
+    @Override
+    public Subject targetSubject(Subject subject) {
+        Subject exported = there.apply(subject);
+        return Objects.requireNonNullElse(exporter.map(exported), exported);
     }
 
     private boolean forward(Message request, @Nullable MessageTrace trace) {
@@ -170,11 +203,15 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         if (subject == null || (isOnBehalf && JetStreamControlSubjects.contains(subject))) {
             return false;
         }
-        Requester requester = Requester.of(sender, path, importerName, isOnBehalf);
         Subject reply = request.reply();
+        Requester requester = Requester.of(sender, path, importerName, isOnBehalf, reply);
         String client = requester.describe(rules.sharesClientInfo());
         Subject crossing;
-        if (latency != null && (trace == null || !trace.isOnly())) {
+        if (reply != null && JetStreamDelivery.isAckSubject(reply)) {
+            crossing = reply; // clients read the sequences from it
+        } else if (ServerSender.isOriginOf(request)) { // never measured, or a latency metric could cause the next one
+            crossing = reply == null ? null : replies.open(reply, null);
+        } else if (latency != null && (trace == null || !trace.isOnly())) {
             crossing = latency.open(request, client, replies);
         } else {
             crossing = reply == null ? null : replies.open(reply, sender);
@@ -182,7 +219,13 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
         Message passedOn = passedOn(request, subject, crossing, requester, client);
         boolean isTaken;
         try {
-            isTaken = trace == null ? exporter.publish(passedOn) : publishTraced(request, passedOn, trace);
+            if (trace != null) {
+                isTaken = publishTraced(request, passedOn, trace);
+            } else {
+                isTaken = ServerSender.isOriginOf(request)
+                        ? exporter.publishOrQueue(passedOn)
+                        : exporter.publish(passedOn);
+            }
         } finally {
             passedOn.content().release();
         }
@@ -198,6 +241,8 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
     private static boolean isOnBehalf(Message message, PublishingClient sender) {
         if (JetStreamControlSubjects.contains(message.subject())) {
             return false; // no alias, so the checks of reply and deliver subjects have recognized it
+        } else if (sender instanceof ServerSender) {
+            return true;
         } else if (sender instanceof Requester before) {
             return before.isOnBehalf();
         } else if (sender instanceof LinkAsSender && JetStreamControlSubjects.mayBeFromServer(message.reply())) {
@@ -220,7 +265,8 @@ final class ImportedService implements Subscriber, TraceAware, AutoCloseable {
 
     private Message passedOn(
             Message request, Subject subject, @Nullable Subject crossing, Requester requester, String client) {
-        Message withInfo = RequestInfoHeader.add(request, client);
+        Message withInfo = RequestInfoHeader.add(
+                request, client, JetStreamControlSubjects.mayBePull(subject) ? requester.reply() : null);
         return new Message(subject, crossing, withInfo.headerBytes(), withInfo.content(), null, requester);
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of another account that clients of this account can subscribe to, under local subjects. Thread-safe. */
+/** Messages of another account that the clients and streams of this account can subscribe to, under local subjects. Thread-safe. */
 final class ImportedStream {
     /**
      * The node of the publisher chooses a member of each queue group, and names the group in the message. It cannot disconnect the clients of this
@@ -28,7 +29,7 @@ final class ImportedStream {
     private static final int GROUPS_MAX = 2048;
 
     private final Import definition;
-    private final String importerName;
+    private final Account importer;
     private final SubjectMapping back;
     private final Router exporter;
 
@@ -40,8 +41,8 @@ final class ImportedStream {
 
     private record Mapped(Subject exported, Subject local) {}
 
-    ImportedStream(Import definition, String importerName, Router exporter) {
-        this.importerName = importerName;
+    ImportedStream(Import definition, Account importer, Router exporter) {
+        this.importer = importer;
         this.definition = definition;
         this.back = definition.mapping().reversed();
         this.exporter = exporter;
@@ -60,13 +61,15 @@ final class ImportedStream {
      * @return null if there is no overlap, or if the subscriber is not {@link #admit admitted}
      */
     @Nullable
-    SubscriptionHandle subscribe(Subject pattern, @Nullable Subject queueGroup, Subscriber subscriber) {
+    SubscriptionHandle subscribe(
+            Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         Subject exported = exportedPattern(pattern);
-        if (exported == null || !admit(subscriber.receiver(), queueGroup)) {
+        if (exported == null
+                || (scope.isService() && !namesFirstToken())
+                || !admit(subscriber.receiver(), queueGroup)) {
             return null;
         }
-        SubscriptionHandle interest =
-                exporter.subscribe(exported, queueGroup, SubscriptionScope.CLUSTER, new Importing(subscriber));
+        SubscriptionHandle interest = exporter.subscribe(exported, queueGroup, scope, new Importing(subscriber, scope));
         if (queueGroup == null) {
             return interest;
         }
@@ -77,6 +80,17 @@ final class ImportedStream {
                 release(queueGroup);
             }
         };
+    }
+
+    /** An import of all subjects must not reach a service. An ack in the exporter would also settle a message of a consumer with the same name here. */
+    private boolean namesFirstToken() {
+        Subject target = definition.mapping().target();
+        int end = target.tokenEnd(0);
+        return !target.isToken('*', 0, end) && !target.isToken('>', 0, end);
+    }
+
+    Import definition() {
+        return definition;
     }
 
     synchronized boolean hasRoomFor(Subject queueGroup) {
@@ -128,8 +142,8 @@ final class ImportedStream {
 
     /** Records that a traced message enters this account. The result ends on this node, because the destination is in the exporter. */
     MessageTrace follow(MessageTrace trace, Message imported) {
-        trace.onStreamExport(importerName, imported.subject());
-        return definition.allowsTrace() ? trace.inAccount(importerName, null) : trace.unreported();
+        trace.onStreamExport(importer.name(), imported.subject());
+        return definition.allowsTrace() ? trace.inAccount(importer.name(), null) : trace.unreported();
     }
 
     private Subject localSubject(Subject exported) {
@@ -143,11 +157,31 @@ final class ImportedStream {
 
     private final class Importing implements Subscriber, TraceAware {
         private final Subscriber subscriber;
+        private final SubscriptionScope scope;
         private final @Nullable SubscriptionOwner receiver;
 
-        Importing(Subscriber subscriber) {
+        Importing(Subscriber subscriber, SubscriptionScope scope) {
             this.subscriber = subscriber;
             this.receiver = subscriber.receiver();
+            this.scope = scope;
+        }
+
+        /** A stream checks the rights of the sender. It answers in this account, where the publisher listens only through a further import. */
+        private Message forSubscriber(Message message) {
+            if (scope == SubscriptionScope.CLUSTER) {
+                return imported(message);
+            }
+            Subject reply = message.reply();
+            boolean keepsReply = reply != null
+                    && (JetStreamDelivery.isAckSubject(reply)
+                            || importer.router().hasInterest(reply));
+            return message.withSubjects(localSubject(message.subject()), keepsReply ? reply : null)
+                    .withSender(new ExportingClient(ImportedStream.this, message));
+        }
+
+        @Override
+        public boolean storesDeliveriesTo(Subject subject) {
+            return subscriber.storesDeliveriesTo(localSubject(subject));
         }
 
         @Override
@@ -156,7 +190,7 @@ final class ImportedStream {
                 return false;
             }
             ExportFanOutLimiter.onExported(message, receiver, 1);
-            return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(imported(message)));
+            return exports(message) && Backpressure.tryExport(() -> subscriber.deliver(forSubscriber(message)));
         }
 
         @Override
@@ -165,7 +199,7 @@ final class ImportedStream {
                 return false;
             }
             ExportFanOutLimiter.onExported(message, receiver, 1);
-            Message imported = imported(message);
+            Message imported = forSubscriber(message);
             MessageTrace inside = follow(trace, imported);
             return Backpressure.tryExport(() -> inside.deliver(subscriber, imported));
         }

@@ -56,6 +56,10 @@ final class ImportedStreamLink implements LinkPeer {
         inExporter.onInterest(exported, queueGroup, "", weight);
     }
 
+    ImportedStream stream() {
+        return stream;
+    }
+
     long interestBytes() {
         return inExporter.interestBytes();
     }

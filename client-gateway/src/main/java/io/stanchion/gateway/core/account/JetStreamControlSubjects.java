@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import java.util.List;
@@ -14,6 +15,8 @@ public final class JetStreamControlSubjects {
     private static final Subject PREFIX = Subject.of("$JS.");
     private static final Subject API = Subject.of("$JS.API.");
     private static final Subject DOMAIN_API = Subject.of("$JS.*.API.>");
+    private static final Subject PULL = Subject.of("$JS.API.CONSUMER.MSG.NEXT.");
+    private static final Subject DOMAIN_PULL = Subject.of("$JS.*.API.CONSUMER.MSG.NEXT.>");
     private static final List<Subject> OTHERS = Stream.of("$JS.ACK.", "$JS.FC.", "$JS.SNAPSHOT.", "$JS.EVENT.")
             .map(Subject::of)
             .toList();
@@ -29,6 +32,14 @@ public final class JetStreamControlSubjects {
         return subject.startsWith(PREFIX)
                 && !isOther(subject)
                 && (subject.startsWith(API) || DOMAIN_API.matches(subject));
+    }
+
+    /** An ack can ask for further messages, too. */
+    static boolean mayBePull(Subject subject) {
+        return subject.startsWith(PREFIX)
+                && (subject.startsWith(PULL)
+                        || JetStreamDelivery.isAckSubject(subject)
+                        || DOMAIN_PULL.matches(subject));
     }
 
     private static boolean isOther(Subject subject) {

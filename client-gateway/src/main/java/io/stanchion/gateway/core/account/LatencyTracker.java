@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
@@ -208,7 +209,11 @@ final class LatencyTracker implements AutoCloseable {
     }
 
     private void send(Supplier<String> metric) {
-        exporter.tracer().sendWithinBudget(sampling.results(), metric, exporter.router()::publishTraceEvent);
+        exporter.tracer()
+                .sendWithinBudget(
+                        sampling.results(),
+                        metric,
+                        event -> exporter.router().publishOrQueue(event.withSender(ServerSender.EVENTS)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.proto.HeaderBlock;
 import java.util.regex.Pattern;
@@ -27,9 +28,13 @@ public final class RequestInfoHeader {
 
     private RequestInfoHeader() {}
 
-    /** If the client has sent a header with that name, it is dropped, because the client could impersonate another client. */
-    static Message add(Message request, String client) {
-        Subject reply = fastBatchReplyOf(request);
+    /**
+     * If the client has sent a header with that name, it is dropped, because the client could impersonate another client.
+     *
+     * @param pullInbox lets a linked server notice that the client of a pull has left; null for other requests
+     */
+    static Message add(Message request, String client, @Nullable Subject pullInbox) {
+        Subject reply = pullInbox == null ? fastBatchReplyOf(request) : pullInbox;
         String info = reply == null
                 ? client
                 : client.substring(0, client.length() - 1) + (client.equals("{}") ? "" : ",") + REPLY_FIELD
@@ -50,6 +55,18 @@ public final class RequestInfoHeader {
         }
         Subject original = field(message.headers(), REPLY_FIELD);
         return original != null && isOfFastBatch(original) ? original : null;
+    }
+
+    /** The inbox that another server has named when it applied an import; null if there is none. Nothing may be sent there. */
+    static @Nullable RequesterInbox inboxIn(Message request) {
+        Subject reply = request.reply();
+        if (reply == null || !RoutedReplyPrefix.strip(reply).startsWith(IMPORT_REPLY)) {
+            return null;
+        }
+        HeaderBlock headers = request.headers();
+        Subject account = field(headers, ACCOUNT_FIELD);
+        Subject inbox = field(headers, REPLY_FIELD);
+        return account == null || inbox == null ? null : new RequesterInbox(account.toString(), inbox);
     }
 
     private static boolean isOfFastBatch(Subject reply) {

@@ -1,7 +1,10 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.AuthorizedRecipient;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +20,11 @@ final class InboxResolver {
     private InboxResolver() {}
 
     static @Nullable Object find(InterestTrie trie, Subject subject, @Nullable AuthorizedRecipient recipient) {
+        return find(trie, subject, recipient, Relay.CHAIN_MAX);
+    }
+
+    private static @Nullable Object find(
+            InterestTrie trie, Subject subject, @Nullable AuthorizedRecipient recipient, int relaysLeft) {
         Object found = firstPlain(List.of(trie.exactly(subject)), recipient);
         if (found == null) {
             List<SubscriberSet> matching = trie.tryMatchByPattern(subject);
@@ -24,10 +32,75 @@ final class InboxResolver {
                 return ASSUMED;
             }
             found = firstPlain(matching, recipient);
-            if (found == null) {
-                found = firstGroup(matching, recipient);
-            }
+            found = found == null ? firstGroup(matching, recipient) : found;
+            found = found == null ? firstStreamOrImport(matching, subject, recipient, relaysLeft) : found;
         }
+        return destinationOf(found);
+    }
+
+    /** See {@link Router#boundDestination}. */
+    static @Nullable Object findBound(
+            InterestTrie trie, Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
+        List<SubscriberSet> exact = List.of(trie.exactly(subject));
+        Object found;
+        if (queueGroup == null) {
+            found = firstPlain(exact, recipient);
+            found = found == null ? firstStreamOrImport(exact, subject, recipient, Relay.CHAIN_MAX) : found;
+        } else {
+            found = groupFor(exact.get(0), queueGroup, recipient);
+            found = found == null ? firstLinked(exact, links -> links.members(queueGroup), recipient) : found;
+        }
+        if (found == null) {
+            found = firstLinked(
+                    Objects.requireNonNullElse(trie.tryMatchByPattern(subject), List.of()),
+                    InboxResolver::ofOtherClusters,
+                    recipient);
+        }
+        return destinationOf(found);
+    }
+
+    private static List<LinkInterest> ofOtherClusters(LinkInterests links) {
+        return links.entries()
+                .filter(each -> each.origin().kind() == HopKind.SUPER_CLUSTER)
+                .toList();
+    }
+
+    /** The name of the group as in {@link #firstGroup}, if a member on any node receives the messages for this recipient. */
+    private static @Nullable Subject groupFor(SubscriberSet interests, Subject name, AuthorizedRecipient recipient) {
+        QueueGroupInterest group = interests.group(name);
+        if (group == null) {
+            return null;
+        }
+        boolean isReceived = !recipient.isPrivate()
+                || group.members().firstFor(recipient) != null
+                || Arrays.stream(interests.remote())
+                        .anyMatch(remote -> name.equals(remote.queueGroup()) && remote.receivesFor(recipient));
+        return isReceived ? group.name() : null;
+    }
+
+    /** A stream, or else the destination behind the first service import. Following all imports could take exponential time. */
+    private static @Nullable Object firstStreamOrImport(
+            List<SubscriberSet> patterns, Subject subject, @Nullable AuthorizedRecipient recipient, int relaysLeft) {
+        if (recipient == null || !ServerSender.isAddressable(subject, recipient)) {
+            return null;
+        }
+        Relay relay = null;
+        for (SubscriberSet interests : patterns) {
+            LocalInterest stream = interests
+                    .plain()
+                    .firstOnNode(local -> local.scope() == SubscriptionScope.STREAM
+                            && local.subscriber().storesDeliveriesTo(subject));
+            if (stream != null) {
+                return stream;
+            }
+            relay = relay == null ? interests.plain().firstRelay() : relay;
+        }
+        return relay == null || relaysLeft == 0
+                ? null
+                : find(relay.target().trie(), relay.targetSubject(subject), recipient, relaysLeft - 1);
+    }
+
+    private static @Nullable Object destinationOf(@Nullable Object found) {
         if (found instanceof LinkInterest linked) {
             return linked.destination();
         }

@@ -8,4 +8,9 @@ import org.jspecify.annotations.Nullable;
 public interface InterestFilter {
     /** @param queueGroup null for plain subscriptions */
     boolean allows(Subject pattern, @Nullable Subject queueGroup);
+
+    /** Whether an allowed plain subscription counts only if its subscriber is in this cluster, and not behind another link. */
+    default boolean hidesOtherLinks(Subject pattern) {
+        return false;
+    }
 }

@@ -102,7 +102,8 @@ final class LinkInterestView {
     }
 
     private int weight(Subject pattern, Members members, @Nullable Subject group, String spoke) {
-        LinkQueueWeights linked = members.linked();
+        LinkQueueWeights linked =
+                group == null && filter.hidesOtherLinks(pattern) ? LinkQueueWeights.NONE : members.linked();
         long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
         if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
             sum = link.kind() == HopKind.LEAF && !linked.contains(link) ? 0 : sum;

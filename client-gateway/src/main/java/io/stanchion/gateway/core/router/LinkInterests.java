@@ -120,7 +120,7 @@ final class LinkInterests {
         };
     }
 
-    private Stream<LinkInterest> entries() {
+    Stream<LinkInterest> entries() {
         return groups == null ? plain.stream() : Stream.concat(plain.stream(), groupMembers().stream());
     }
 

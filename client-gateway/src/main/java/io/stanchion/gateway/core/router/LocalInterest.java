@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -78,13 +79,10 @@ final class LocalInterest implements SubscriptionHandle {
         return Objects.requireNonNull(subscriber.get());
     }
 
-    /**
-     * A service receives only messages of clients, never those of the cluster itself or private replies. Otherwise a client could name the
-     * subject of a second request as the reply inbox of a first one, and the reply would then do what the client itself may not.
-     */
     boolean deliver(Message message) {
         try {
-            return isReachedBy(message) && subscriber().deliver(message);
+            Message admitted = scope == SubscriptionScope.CLUSTER ? message : admit(message);
+            return admitted != null && subscriber().deliver(admitted);
         } catch (RuntimeException e) {
             return onFault(e);
         }
@@ -92,7 +90,8 @@ final class LocalInterest implements SubscriptionHandle {
 
     boolean trace(Message message, MessageTrace trace) {
         try {
-            return isReachedBy(message) && trace.deliver(subscriber(), message);
+            Message admitted = scope == SubscriptionScope.CLUSTER ? message : admit(message);
+            return admitted != null && trace.deliver(subscriber(), admitted);
         } catch (RuntimeException e) {
             return onFault(e);
         }
@@ -109,18 +108,33 @@ final class LocalInterest implements SubscriptionHandle {
         return scope != SubscriptionScope.CLUSTER;
     }
 
-    private boolean isReachedBy(Message message) {
-        return scope == SubscriptionScope.CLUSTER || (message.sender() != null && !message.isPrivate());
+    /**
+     * Returns the message with a sender, or null if this stream, import or service must not get it. A service receives only messages of clients.
+     * Otherwise a client could name the subject of a second request as the reply inbox of a first one, and the reply would then do what the
+     * client itself may not.
+     */
+    private @Nullable Message admit(Message message) {
+        if (message.sender() != null) {
+            boolean isWithheld = scope.isService()
+                    ? message.sender() instanceof ServerSender
+                    : scope == SubscriptionScope.STREAM
+                            && ServerSender.is(message.originalSender(), ServerSender.Kind.CALLOUT);
+            return isWithheld || message.isPrivate() ? null : message;
+        }
+        ServerSender server = scope.isService() ? null : ServerSender.of(message);
+        return server == null ? null : message.withSender(server);
     }
 
-    /** A page comes from the leader or from another node, so a service of this node does not receive it. */
-    void deliver(MessagePage page) {
+    /** Streams and imports get a page only on the node that has made it, like any other message. */
+    void deliver(MessagePage page, IngressOrigin origin) {
         if (scope == SubscriptionScope.CLUSTER) {
             try {
                 subscriber().deliver(page);
             } catch (RuntimeException e) {
                 onFault(e);
             }
+        } else if (page.isOfJetStream() && ForwardingTable.allows(origin.hop(), scope)) {
+            page.forEach(this::deliver);
         }
     }
 

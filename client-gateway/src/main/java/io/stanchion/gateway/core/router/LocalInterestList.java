@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,6 +57,33 @@ final class LocalInterestList {
 
     boolean hasStream() {
         return streams > 0;
+    }
+
+    /** Like {@link #hasStream}, without the streams of importing accounts. */
+    boolean hasOwnStream() {
+        return streams > 0
+                && firstOnNode(local -> local.scope() == SubscriptionScope.STREAM
+                                && !local.login().equals(Login.FOREIGN))
+                        != null;
+    }
+
+    /** The first stream, import or service that passes the test; null if there is none. */
+    @Nullable
+    LocalInterest firstOnNode(Predicate<LocalInterest> test) {
+        for (int i = 0; nodeOnly > 0 && i < chunks.length; i++) {
+            for (LocalInterest local : chunks[i]) {
+                if (local.scope() != SubscriptionScope.CLUSTER && test.test(local)) {
+                    return local;
+                }
+            }
+        }
+        return null;
+    }
+
+    @Nullable
+    Relay firstRelay() {
+        LocalInterest found = firstOnNode(local -> local.subscriber() instanceof Relay);
+        return found != null && found.subscriber() instanceof Relay relay ? relay : null;
     }
 
     /** The number of subscriptions with a wanted scope. */
@@ -138,12 +166,14 @@ final class LocalInterestList {
         return new LocalInterestList(chunks.toArray(LocalInterest[][]::new), size, services, nodeOnly, streams);
     }
 
-    /** The first subscriber that gets messages for this recipient, or the first of all without one; null if there is none. */
+    /** The first client that gets messages for this recipient, or the first client without a recipient; null if there is none. */
     @Nullable
     LocalInterest firstFor(@Nullable AuthorizedRecipient recipient) {
         for (LocalInterest[] chunk : chunks()) {
             for (LocalInterest local : chunk) {
-                if (recipient == null || recipient.includes(local.subscriber().login())) {
+                if (local.scope() == SubscriptionScope.CLUSTER
+                        && (recipient == null
+                                || recipient.includes(local.subscriber().login()))) {
                     return local;
                 }
             }

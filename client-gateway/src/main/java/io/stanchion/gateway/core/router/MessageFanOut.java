@@ -318,7 +318,7 @@ final class MessageFanOut {
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
                 if (local.isKnownAt(interestNanos)) {
-                    local.deliver(page);
+                    local.deliver(page, origin);
                 }
             }
         }

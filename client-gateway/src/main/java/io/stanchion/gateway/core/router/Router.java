@@ -177,20 +177,12 @@ public final class Router implements MessageBus {
         return publishNow(message);
     }
 
-    /** Publishes the event of a trace. Having no sender, it reaches no service and no import. Only a stream gets it, from a client without permissions. */
-    public void publishTraceEvent(Message event) {
-        publishOrQueue(event);
-        SubscriberSet interests = tryMatch(event.subject());
-        if (interests != null && interests.plain().hasStream()) {
-            Message stored = new Message(event.subject(), null, 0, event.content(), null, PublishingClient.remote(""));
-            interests
-                    .plain()
-                    .anyMatch(
-                            0,
-                            interests.plain().size(),
-                            stored,
-                            (local, message) -> local.scope() == SubscriptionScope.STREAM && local.deliver(message));
-        }
+    /** Publishes a message of a client or link again under another subject. The message passes no link of this node, because it may have come from one. */
+    public boolean publishInCluster(Message message) {
+        MessageFanOut delivery = new MessageFanOut(message, IngressOrigin.LOCAL, match(message.subject()));
+        delivery.includeServices();
+        delivery.excludeLinks();
+        return delivery.run(null);
     }
 
     /** See {@link FanOutQueue#execute}. */
@@ -312,7 +304,7 @@ public final class Router implements MessageBus {
                 && message.sender() != null
                 && !message.isPrivate()
                 && !interests.hasService()
-                && !interests.plain().hasStream()
+                && !interests.plain().hasOwnStream()
                 && (trace == null ? fallback.deliver(message) : trace.deliver(fallback, message));
     }
 
@@ -513,6 +505,15 @@ public final class Router implements MessageBus {
     @Override
     public @Nullable Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
         return InboxResolver.find(trie(), subject, recipient);
+    }
+
+    /**
+     * The {@link #destination} of a push consumer. Only a subscription to exactly this subject and in exactly this queue group counts, so that a
+     * monitoring tool does not use up the messages of an absent worker. As in nats-server, any interest of another cluster counts too.
+     */
+    public @Nullable Object boundDestination(
+            Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
+        return InboxResolver.findBound(trie(), subject, queueGroup, recipient);
     }
 
     /** As {@link #hasInterest}, without the subscriptions that have wildcards. */

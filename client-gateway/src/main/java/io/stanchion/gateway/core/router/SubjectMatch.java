@@ -33,8 +33,18 @@ public final class SubjectMatch {
         return reachesService;
     }
 
-    /** Whether the streaming service or a stream will see the message. */
+    /** Whether the streaming service or a stream will see the message. That takes a search for each service import on the way. */
     public boolean reachesLog() {
+        Relay relay = reachesLog ? null : interests().plain().firstRelay();
+        Subject next = subject;
+        for (int hops = 0; relay != null && hops < Relay.CHAIN_MAX; hops++) {
+            next = relay.targetSubject(next);
+            LocalInterestList there = relay.target().trie().match(next).plain();
+            if (there.hasStream()) {
+                return true;
+            }
+            relay = there.firstRelay();
+        }
         return reachesLog;
     }
 

@@ -35,6 +35,7 @@ final class AcceptedLeafRules implements LeafRules {
     private final Login login;
     private final Permissions permissions;
     private final boolean isRestricted;
+    private final boolean hasStreamingOverLinks;
     private final SubjectRules receivable;
     private final List<Subject> deniedBySpoke;
     private final List<Subject> streamingRequests;
@@ -54,6 +55,8 @@ final class AcceptedLeafRules implements LeafRules {
         this.login = authorizer.login();
         this.permissions = permissions;
         this.isRestricted = !permissions.areAll();
+        this.hasStreamingOverLinks = account.router().offersStreamingToLinks()
+                && !account.router().streaming().requests().isEmpty();
         this.receivable = LeafSubjectPermissions.withoutGroups(permissions.subscribe());
         this.deniedBySpoke = deniedBySpoke;
         this.streamingRequests = streamingRequestsOf(account, permissions);
@@ -103,7 +106,7 @@ final class AcceptedLeafRules implements LeafRules {
         return advertised;
     }
 
-    /** What a restricted spoke is told in place of single inboxes, whose names it must not learn. */
+    /** What a restricted spoke is told in place of the inboxes whose names it must not learn. */
     List<Subject> inboxWildcards() {
         return Stream.of(INBOXES, PUBLISH_ACKS)
                 .filter(inboxes ->
@@ -128,7 +131,10 @@ final class AcceptedLeafRules implements LeafRules {
         }
         // Libraries use no queue groups for inboxes, and a queue gets only messages that name it.
         if (group == null && (INBOXES.covers(pattern) || PUBLISH_ACKS.covers(pattern))) {
-            return false;
+            // A push consumer of the spoke waits for exactly its deliver subject.
+            return pattern.isLiteral()
+                    && INBOXES.covers(pattern)
+                    && permissions.publish().permits(pattern);
         }
         boolean isAnnounced = LeafSubjectPermissions.permitsInterest(permissions.publish(), pattern, null)
                 || LeafSubjectPermissions.anyOverlaps(streamingRequests, pattern);
@@ -136,6 +142,12 @@ final class AcceptedLeafRules implements LeafRules {
             hasAnnouncedWiderPattern = true;
         }
         return isAnnounced;
+    }
+
+    /** Only this cluster keeps a spoke from forging messages to a streaming inbox. Behind another link, the secret name is the only protection. */
+    @Override
+    public boolean hidesOtherLinks(Subject pattern) {
+        return isRestricted && hasStreamingOverLinks && INBOXES.covers(pattern);
     }
 
     /** Whether this node has announced a wildcard that also matches subjects outside the spoke's list. */

@@ -76,6 +76,11 @@ final class DialledLeafRules implements LeafRules {
     }
 
     @Override
+    public boolean hidesOtherLinks(Subject pattern) {
+        return false;
+    }
+
+    @Override
     public boolean sends(Message message) {
         Subject subject = RoutedReplyPrefix.strip(message.subject());
         return exports.permits(subject) && privacy.allows(message, subject);

@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.JetStreamControlSubjects;
 import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.Router;
@@ -22,7 +23,7 @@ import io.stanchion.gateway.wire.NatsLineEncoder;
 import org.jspecify.annotations.Nullable;
 
 /** The interest and the messages of an established leaf link, which are the same for a hub and a spoke. Owned by the link's event loop. */
-final class LeafForwarder {
+final class LeafForwarder implements InterestFilter {
     /** So that another server cannot fill the disk. */
     private static final int DROPS_LOGGED_MAX = 20;
 
@@ -64,7 +65,7 @@ final class LeafForwarder {
     /** Announces all interest, and lets the clients behind the link reach the services. */
     void start(LinkServingState served) {
         announce(loops.marker());
-        binding.announce(this::announces);
+        binding.announce(this);
         binding.setSender(served.attach(binding.accountLink(), rules.login(), rules.permissions()));
     }
 
@@ -79,7 +80,13 @@ final class LeafForwarder {
                 && (isOfSystem || !LeafSubjectPermissions.isReplyToSource(subject));
     }
 
-    private boolean announces(Subject pattern, @Nullable Subject group) {
+    @Override
+    public boolean hidesOtherLinks(Subject pattern) {
+        return rules.hidesOtherLinks(pattern);
+    }
+
+    @Override
+    public boolean allows(Subject pattern, @Nullable Subject group) {
         return LeafSubjectPermissions.isProtocolInterest(pattern)
                 || (!isLocal(pattern) && rules.announces(pattern, group));
     }

@@ -18,6 +18,9 @@ interface LeafRules {
     /** Any thread: whether this node announces this interest to the other server. */
     boolean announces(Subject pattern, @Nullable Subject group);
 
+    /** Any thread: whether this pattern is announced only for subscribers in this cluster. */
+    boolean hidesOtherLinks(Subject pattern);
+
     /** Any thread: whether the other server may receive this message. */
     boolean sends(Message message);
 

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionOwner;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
@@ -35,10 +36,11 @@ class ImportedStreamTest {
                 new Import(Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Responses.DEFAULT);
         List<String> received = new ArrayList<>();
 
-        SubscriptionHandle interest = new ImportedStream(definition, "SHOP", news)
+        SubscriptionHandle interest = new ImportedStream(definition, new Accounts().named("SHOP"), news)
                 .subscribe(
                         Subject.of("from.>"),
                         null,
+                        SubscriptionScope.CLUSTER,
                         message -> received.add(
                                 message.subject() + " " + message.content().toString(StandardCharsets.UTF_8)));
         byte[] bytes = "onetwo".getBytes(StandardCharsets.UTF_8);
@@ -53,7 +55,8 @@ class ImportedStreamTest {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of(">", "from.>"), Responses.DEFAULT);
         List<Message> received = new ArrayList<>();
-        assertThat(new ImportedStream(definition, "SHOP", news).subscribe(Subject.of("from.>"), null, received::add))
+        assertThat(new ImportedStream(definition, new Accounts().named("SHOP"), news)
+                        .subscribe(Subject.of("from.>"), null, SubscriptionScope.CLUSTER, received::add))
                 .isNotNull();
         Login ann = new Login("ann", false);
         Subject inbox = Subject.of("_INBOX.ann");
@@ -101,10 +104,11 @@ class ImportedStreamTest {
     void shouldStopServingAClientWhoseSubscriptionsHoldUpTheExporter() {
         Router news = new Accounts().named("NEWS").router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of("a", "a"), Responses.DEFAULT);
-        ImportedStream stream = new ImportedStream(definition, "SHOP", news);
+        ImportedStream stream = new ImportedStream(definition, new Accounts().named("SHOP"), news);
         Client client = new Client();
         for (int i = 0; i < 1_000; i++) {
-            assertThat(stream.subscribe(Subject.of("a"), null, client)).isNotNull();
+            assertThat(stream.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, client))
+                    .isNotNull();
         }
         EmbeddedChannel loop = new EmbeddedChannel();
         ResumableTaskQueue exporter = new ResumableTaskQueue(

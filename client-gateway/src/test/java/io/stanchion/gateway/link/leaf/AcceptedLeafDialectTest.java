@@ -19,6 +19,8 @@ import io.stanchion.gateway.core.WeightedMapping;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -324,14 +326,26 @@ class AcceptedLeafDialectTest {
     }
 
     @Test
-    void shouldAnnounceNeitherInboxesNorForbiddenSubjectsToARestrictedSpoke() throws Exception {
+    void shouldAnnounceToARestrictedSpokeOnlyPermittedSubjectsAndInboxesThatCanBeDeliverSubjects() throws Exception {
         startHub(new Permissions(rules("orders.*, _INBOX.>, _STAN.>"), SubjectRules.ALL, 0, 0));
         Stream.of("_INBOX.a.b", "_INBOX.c.*", "_STAN.acks.d", "prices", "orders.new", "*.old")
                 .forEach(hub::subscribe);
 
         assertThat(link().sync())
                 .filteredOn(line -> !line.contains("$LDS."))
-                .containsExactlyInAnyOrder("LS+ _INBOX.>", "LS+ _STAN.acks.>", "LS+ orders.new", "LS+ *.old");
+                .containsExactlyInAnyOrder(
+                        "LS+ _INBOX.>", "LS+ _STAN.acks.>", "LS+ _INBOX.a.b", "LS+ orders.new", "LS+ *.old");
+    }
+
+    @Test
+    void shouldHideFromARestrictedSpokeTheInboxesThatStreamingClientsBehindOtherLinksMayHave() throws Exception {
+        startHub(new Permissions(rules("orders.*, _INBOX.>"), SubjectRules.ALL, 0, 0));
+        serveStreaming();
+        new RouterLink(hub.router(), HopKind.ROUTE, "", Login.ANONYMOUS, null)
+                .onInterest(Subject.of("_INBOX.far"), null, "", 1);
+        hub.subscribe("_INBOX.near");
+
+        assertThat(link().sync()).contains("LS+ _INBOX.near").doesNotContain("LS+ _INBOX.far");
     }
 
     @Test

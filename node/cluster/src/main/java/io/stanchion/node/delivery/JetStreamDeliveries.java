@@ -231,16 +231,17 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
 
     @Override
     public boolean tryWatch(long member, Destination destination, Destination.Reach known) {
-        Subject subject = Subject.ofBytes(destination.subject().toByteArray());
+        Destination.Listener listener = destination.listener();
+        Subject subject = Subject.ofBytes(listener.subject().toByteArray());
         if (known == Destination.Reach.CONGESTED || !subject.isLiteral()) {
             return false;
         }
         // The watch begins before the check, so that no change is missed.
-        watches.add(member, destination.account(), destination.subject());
+        watches.add(member, listener.account(), listener.subject());
         // An existing subscriber can become reachable without a change of interest, as when its node reconnects.
-        return known == Destination.Reach.ABSENT
-                ? !context.routers().apply(destination.account()).hasInterest(subject)
-                : reach(member, destination) == known;
+        boolean mayReturnUnnoticed = known == Destination.Reach.ABSENT
+                && context.routers().apply(listener.account()).hasExactInterest(subject);
+        return !mayReturnUnnoticed && reach(member, destination) == known;
     }
 
     @Override

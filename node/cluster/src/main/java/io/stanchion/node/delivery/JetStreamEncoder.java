@@ -117,16 +117,24 @@ final class JetStreamEncoder {
     }
 
     Destination.Reach reach(long member, Destination to) {
-        Router router = routers.apply(to.account());
-        Subject subject = subjectOf(to);
-        Object found = router.destination(subject, to.recipient());
-        if (found == null
-                || (!to.queueGroup().isEmpty() && !router.hasGroupMember(subject, Subject.of(to.queueGroup())))) {
+        Destination.Listener listener = to.listener();
+        Router router = routers.apply(listener.account());
+        Subject subject = Subject.ofBytes(listener.subject().toByteArray());
+        Subject group = listener.queueGroup().isEmpty() ? null : Subject.of(listener.queueGroup());
+        Object found = listener.isExact()
+                ? router.boundDestination(subject, group, to.recipient())
+                : router.destination(subject, to.recipient());
+        // The messages travel through the node that has applied the import.
+        Object firstHop =
+                to.isImported() ? routers.apply(to.account()).destination(subjectOf(to), to.recipient()) : found;
+        if (found == null || firstHop == null) {
             return Destination.Reach.ABSENT;
         }
         Outbox outbox = outboxes.get(new OutboxKey(member, to.connection()));
         boolean isBusy = outbox != null && (loop.large().isBusy(outbox) || outbox.items.peek() instanceof LargeItem);
-        return !isBusy && router.isWritable(subject, found) ? Destination.Reach.READY : Destination.Reach.CONGESTED;
+        return !isBusy && router.isWritable(subject, found) && (!to.isImported() || router.isWritable(firstHop))
+                ? Destination.Reach.READY
+                : Destination.Reach.CONGESTED;
     }
 
     void add(long member, Destination to, OutgoingMessage message) {
@@ -300,8 +308,7 @@ final class JetStreamEncoder {
 
         @Override
         public boolean isAbandoned() {
-            return outbox.isMemberGone
-                    || routers.apply(to.account()).destination(subjectOf(to), to.recipient()) == null;
+            return outbox.isMemberGone || reach(outbox.member, to) == Destination.Reach.ABSENT;
         }
 
         @Override

@@ -75,7 +75,9 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
             AuthorizedRecipient recipient =
                     frame.hasRecipient() ? AuthorizedRecipient.from(frame.getRecipient()) : null;
             this.buffer = new PrefetchBuffer<>(frame.getWindow(), message -> {
-                Object destination = bus.destination(inbox, recipient);
+                Object destination = recipient != null && !recipient.isOfStreaming() && bus instanceof Router ofConsumer
+                        ? ofConsumer.boundDestination(inbox, null, recipient)
+                        : bus.destination(inbox, recipient);
                 if (destination == null) {
                     return false; // another user may listen to the inbox, and that must not count as a delivery
                 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
@@ -60,7 +61,7 @@ final class JetStreamMemoryCostTest {
             new JetStreamResources(MemoryPlan.ofWholeHeap(), PublishBatchLimits.DEFAULTS);
     private final JetStreamService gateway = new JetStreamService(new JetStreamContext(
             ACCOUNT,
-            leader.router,
+            new AccountSubscriptions(leader.router),
             null,
             (request, onReply) -> {},
             (bufferKey, acknowledged) -> null,

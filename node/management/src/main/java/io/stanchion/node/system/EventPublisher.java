@@ -3,6 +3,7 @@ package io.stanchion.node.system;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -26,7 +27,9 @@ final class EventPublisher {
     void publish(String subject, Supplier<String> event) {
         Subject literal = Subject.of(subject);
         if (system.hasInterest(literal)) {
-            publish(system, literal, null, event.get());
+            ByteBuf payload = Unpooled.wrappedBuffer(event.get().getBytes(StandardCharsets.UTF_8));
+            system.publishOrQueue(new Message(literal, null, 0, payload, null, ServerSender.EVENTS));
+            payload.release();
         }
     }
 

@@ -131,6 +131,23 @@ class JetStreamAccountsIT {
         shop.addStream(stream("T"));
     }
 
+    @Test
+    void shouldEndAnImportedPullWhoseClientHasLeft() throws Exception {
+        start(ACCOUNTS);
+        JetStreamManagement shop = logIn("shop").jetStreamManagement(PATIENT);
+        shop.addStream(stream("S"));
+        shop.addOrUpdateConsumer(
+                "S", ConsumerConfiguration.builder().durable("C").build());
+        Connection guest = logIn("guest");
+        guest.subscribe("_INBOX.worker.*");
+        guest.publish("shop.api.CONSUMER.MSG.NEXT.S.C", "_INBOX.worker.1", new byte[] {'5'});
+        await().until(() -> shop.getConsumerInfo("S", "C").getNumWaiting() == 1);
+
+        guest.close();
+
+        await().until(() -> shop.getConsumerInfo("S", "C").getNumWaiting() == 0);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"guest", "visitor"})
     void shouldPublishPullPushAndAcknowledgeThroughImports(String user) throws Exception {

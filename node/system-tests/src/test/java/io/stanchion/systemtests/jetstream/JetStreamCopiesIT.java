@@ -56,17 +56,22 @@ class JetStreamCopiesIT {
     }
 
     @JetStreamCheck(differs = Difference.REPUBLISH_CHAIN)
-    void shouldStoreARepublishedMessageInAnotherStreamButNotInALoop(JetStreamClient js) throws IOException {
+    void shouldStoreARepublishedMessageInAnotherStreamButEndALoop(JetStreamClient js) throws IOException {
         js.createStream("'republish':{'src':'s.>','dest':'t.>'}");
         js.createNamed("T", "'subjects':['t.>'],'republish':{'src':'t.>','dest':'s.>'}")
                 .succeeds();
         JetStreamInbox returned = js.subscribe("s.a");
+        JetStreamInbox forwarded = js.subscribe("t.a");
         js.store("s.a");
         returned.next().hasHeader("Nats-Stream", "");
-        assertThat(returned.next().headerBlock()).contains("Nats-Stream: T");
-
+        for (int round = 1; round <= 4; round++) {
+            assertThat(returned.next().headerBlock()).contains("Nats-Stream: T");
+        }
+        for (int round = 1; round <= 5; round++) {
+            forwarded.next();
+        }
         js.store("t.marker");
-        eventually(() -> js.getMessage(2).has("'message':{'subject':'s.marker'}"));
+        get(js, "T", 5).has("'message':{'subject':'t.marker'}");
         get(js, "T", 1).has("'message':{'subject':'t.a'}");
     }
 

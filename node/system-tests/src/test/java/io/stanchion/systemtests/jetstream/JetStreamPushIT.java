@@ -34,6 +34,18 @@ class JetStreamPushIT {
     }
 
     @JetStreamCheck
+    void shouldNotBeBoundByAWildcardOrAnotherQueueGroup(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        JetStreamInbox monitor = js.subscribe("d.>");
+        js.subscribe("d.1", "others");
+        js.createConsumer(PUSH, NO_REDELIVERY);
+        js.consumerInfo().has("'delivered':{'consumer_seq':0},'num_pending':5").lacks("/push_bound");
+
+        js.subscribe("d.1").receives(1, 2, 3, 4, 5);
+        monitor.receives(1, 2, 3, 4, 5);
+    }
+
+    @JetStreamCheck
     void shouldKeepOrderAndCountersOfAFastSubscriberWithOnePendingMessage(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
         js.store(Stream.generate(() -> "s.a").limit(115).toArray(String[]::new));

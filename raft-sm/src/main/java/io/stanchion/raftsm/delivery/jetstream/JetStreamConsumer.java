@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.jetstream.Advisory;
@@ -380,9 +379,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     /** @param onEnded called once, when the request has ended in any way */
     void pull(PullRequest request, String restrictedUser, Runnable onEnded) {
         long now = logNanos.getAsLong();
-        AuthorizedRecipient recipient = AuthorizedRecipient.ofJetStream(request.getRequester());
-        Destination inbox =
-                new Destination(state.account(), request.getInbox(), "", recipient, request.getConnection());
+        Destination inbox = Destination.ofPull(state.account(), request);
         StatusMessage refusal = StatusMessage.PUSH_BASED;
         if (!member.mayBeUsedBy(restrictedUser)) {
             refusal = StatusMessage.OF_ANOTHER_USER;

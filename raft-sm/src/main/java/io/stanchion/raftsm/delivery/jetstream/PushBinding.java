@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -53,10 +54,12 @@ final class PushBinding implements Receivers {
     }
 
     private static Destination destinationOf(JetStreamMemberState state) {
+        ByteString subject = state.config().getDeliverSubjectBytes();
         return new Destination(
                 state.account(),
-                state.config().getDeliverSubjectBytes(),
-                state.config().getDeliverGroup(),
+                subject,
+                new Destination.Listener(
+                        state.account(), subject, state.config().getDeliverGroup(), true),
                 AuthorizedRecipient.ofJetStream(state.record().getRequester()),
                 0);
     }

@@ -94,7 +94,7 @@ public final class JetStreamNode implements AutoCloseable {
     private JetStreamService newService(Account account) {
         return new JetStreamService(new JetStreamContext(
                 account.name(),
-                account.router(),
+                account.subscriptions(),
                 parts.log(),
                 calls,
                 parts.prefetched(),

@@ -1,0 +1,6 @@
+package io.stanchion.gateway.core.account;
+
+import io.stanchion.gateway.core.Subject;
+
+/** The reply subject that a client has named in its own account, before service imports have replaced that subject. */
+public record RequesterInbox(String account, Subject subject) {}

@@ -1,0 +1,192 @@
+package io.stanchion.gateway.jetstream;
+
+import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.account.Import;
+import io.stanchion.gateway.core.account.Import.Kind;
+import io.stanchion.gateway.core.router.IngressOrigin;
+import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
+import io.stanchion.proto.StreamRecordCursor;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a stream in account A gets from account B. */
+class StreamImportsTest {
+    private static final AuthorizedRecipient ANYONE = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
+
+    private final Accounts accounts = new Accounts();
+    private final Router other = accounts.named("B").router();
+    private final JetStreamFixture js = new JetStreamFixture(accounts.named("A"));
+
+    @BeforeEach
+    void createStream() {
+        js.onStream("S", "s.>");
+    }
+
+    private void setImports(String account, Import... imports) {
+        accounts.change(account, new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(imports)));
+    }
+
+    private static Import importOf(Kind kind, String exporter, String exported, String local) {
+        return new Import(kind, exporter, kind.mapping(exported, local), Import.Responses.DEFAULT);
+    }
+
+    private void connect(Kind kind, String inB, String inA) {
+        if (kind == Kind.STREAM) {
+            setImports("A", importOf(kind, "B", inB, inA));
+        } else {
+            setImports("B", importOf(kind, "A", inA, inB));
+        }
+    }
+
+    private static Message message(String subject, PublishingClient sender) {
+        return new Message(Subject.of(subject), null, 0, Unpooled.EMPTY_BUFFER, null, sender);
+    }
+
+    private static Message delivery(String subject, String stored, AuthorizedRecipient user) {
+        return new Message(
+                Subject.of(subject),
+                Subject.of("$JS.ACK.T.C.1.1.1.1.0@" + stored),
+                0,
+                Unpooled.EMPTY_BUFFER,
+                Term.of(1),
+                null,
+                user);
+    }
+
+    private List<String> stored() {
+        return js.log.streamPublications.stream()
+                .map(publication -> {
+                    byte[] record = new byte[publication.recordBytes()];
+                    publication.writeRecord(record, 0);
+                    return StreamRecordCursor.parse(ByteString.copyFrom(record))
+                            .subject()
+                            .toStringUtf8();
+                })
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldStoreWhatEntersAtThisNodeWhileTheImportExists(Kind kind) {
+        other.publish(message("o.early", ROOT));
+        connect(kind, "o.*", "s.o.*");
+        other.publish(message("o.client", ROOT));
+        other.publish(message("o.event", ServerSender.EVENTS));
+        other.publish(message("o.password", new ServerSender(ServerSender.Kind.CALLOUT, Login.ANONYMOUS)));
+        other.deliverFromPeer(message("o.peer", PublishingClient.remote("")), List.of(), IngressOrigin.MESH);
+        setImports("A");
+        setImports("B");
+        other.publish(message("o.late", ROOT));
+
+        assertThat(stored()).containsExactly("s.o.client", "s.o.event");
+    }
+
+    @Test
+    void shouldNotLoseAMessageThatIsRoutedWhileAnotherImportIsAdded() {
+        Import kept = importOf(Kind.STREAM, "B", "o", "s.o");
+        other.subscribe(Subject.of("o"), null, SubscriptionScope.CLUSTER, message -> {
+            setImports("A", importOf(Kind.STREAM, "B", "p", "s.p"), kept);
+            return true;
+        });
+        setImports("A", kept);
+
+        other.publish(message("o", ROOT));
+
+        assertThat(stored()).containsExactly("s.o");
+    }
+
+    @Test
+    void shouldStoreOnceWhileTheOldAndTheNewSubjectOfAStreamMatch() {
+        connect(Kind.STREAM, "o.>", "s.>");
+        other.observe(pattern -> other.publish(message("o.a", ROOT)));
+
+        js.onStream("S", "s.*");
+
+        assertThat(stored()).as("one for each of two changes").hasSize(2);
+    }
+
+    @Test
+    void shouldLeaveNoInterestOfADeletedStream() {
+        connect(Kind.STREAM, "o", "s.o");
+        js.service.onStreamDeleted("S");
+        assertThat(other.hasInterest(Subject.of("o"))).isFalse();
+
+        connect(Kind.STREAM, "p", "s.p");
+        assertThat(other.hasInterest(Subject.of("p"))).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldStoreADeliveryUnderItsOriginalSubjectUnlessThatBypassesAPermission(Kind kind) {
+        connect(kind, "o", "s.o");
+        other.publish(delivery("o", "strict", ANYONE));
+        js.hasStrictPermissions = false;
+        other.publish(delivery("o", "t.a", ANYONE));
+        other.publish(delivery("o", "s.secret", ANYONE));
+        other.publish(delivery("o", "denied", AuthorizedRecipient.ofJetStream(new Login("ann", true), true)));
+
+        assertThat(stored()).containsExactly("s.o", "t.a", "s.o");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldLetAPushConsumerWaitForTheStreamBehindAnImport(Kind kind) {
+        connect(kind, "o", "s.o");
+        Object stream = other.boundDestination(Subject.of("o"), null, ANYONE);
+        assertThat(other.isWritable(stream)).isTrue();
+
+        js.log.isSaturated = true;
+        assertThat(other.isWritable(stream)).isFalse();
+
+        js.service.onStreamDeleted("S");
+        assertThat(other.boundDestination(Subject.of("o"), null, ANYONE)).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldTakeAnAckOfAClientButNotOfTheServer(Kind kind) {
+        connect(kind, "acks.>", "$JS.ACK.>");
+
+        assertThat(other.publish(message("acks.S.C.1.1.1.1.0", ServerSender.EVENTS)))
+                .isFalse();
+        assertThat(other.publish(message("acks.S.C.1.1.1.1.0", ROOT))).isTrue();
+    }
+
+    @Test
+    void shouldTakeNoAckThroughAnImportOfAllSubjects() {
+        connect(Kind.STREAM, ">", ">");
+
+        assertThat(other.publish(message("$JS.ACK.S.C.1.1.1.1.0", ROOT))).isFalse();
+    }
+
+    @Test
+    void shouldTellTheLeaderTheInboxAtTheStartOfAChainOfImports() {
+        connect(Kind.SERVICE, "api.>", "$JS.API.>");
+        setImports("C", importOf(Kind.SERVICE, "B", "api.CONSUMER.MSG.NEXT.S.C", "next"));
+
+        accounts.named("C")
+                .router()
+                .publish(message("next", ROOT).withSubjects(Subject.of("next"), Subject.of("worker")));
+
+        var pull = js.calls.get(0).getConsumer().getPull();
+        assertThat(pull.getImporter()).isEqualTo("C");
+        assertThat(pull.getImporterInbox().toStringUtf8()).isEqualTo("worker");
+    }
+}
