@@ -1,5 +1,6 @@
 package io.stanchion.gateway.connection;
 
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -82,7 +83,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         this.connection = connection;
         this.gateway = gateway;
         this.client = client;
-        this.parser = parser;
+        this.parser = parser; parser.collectWith(connection.largeInput());
         this.operations = operations;
         this.login = login;
         this.readThrottle = readThrottle;
@@ -297,6 +298,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         postponedSubject = match == null ? null : match.subject();
         boolean isStored = qos > 0 || retain;
         if (match != null
+                && !ChunkedBuffer.isChunked(packet.payload()) // it has waited for its memory already
                 && gateway.isSaturatedFor(connection)
                 && (isStored || match.reachesLog())
                 && !readThrottle.tryCharge(packetBytes)) {
@@ -307,7 +309,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         int payloadBytes = packet.payload().readableBytes();
         if (isStored
                 && !inbound.tryAdmit(
-                        qos == 2 && match != null
+                        qos == 2 && match != null && payloadBytes <= ChunkedBuffer.SMALL_BYTES_MAX
                                 ? payloadBytes + match.subject().length()
                                 : 0)) {
             return false;
@@ -317,15 +319,13 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         int id = packet.variableHeader().packetId();
         if (match != null && client.mayPublish(match)) {
             inbound.onPublish(
-                    new ApplicationMessage(
-                            match.subject(),
-                            UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(packet.payload())),
+                    ApplicationMessage.of(match.subject(), packet.payload(),
                             qos,
                             retain),
                     id);
         } else {
-            inbound.onDropped(qos, id);
-        }
+            inbound.onDropped(qos, id); }
+if (ChunkedBuffer.isChunked(packet.payload())) { connection.largeInput().pauseUntilDelivered(); }
         return true;
     }
 
@@ -344,8 +344,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     }
 
     /** Tells a client that waits for CONNACK why it is refused, and releases the session. */
-    void onClosed(CloseReason reason) {
-        deadline.cancel();
+    void onClosed(CloseReason reason) { deadline.cancel(); parser.releasePostponed();
         MqttSession session = client.session();
         int returnCode = switch (reason) {
             case BAD_PROTOCOL_VERSION -> BAD_PROTOCOL_VERSION;

@@ -199,16 +199,14 @@ final class ConsumerReader {
         if (state != State.READING || ack == null || !JetStreamDelivery.isAckSubject(ack)) {
             return;
         }
-        ByteString content = UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(stored.content()));
-        ApplicationMessage message = ApplicationMessage.ofStored(
-                stored.subject().array(),
-                content.substring(0, stored.headerBytes()),
-                content.substring(stored.headerBytes()));
+        ApplicationMessage head = ApplicationMessage.ofStored(stored.subject().array(), stored.headers().toByteString(), ByteString.EMPTY);
+ApplicationMessage message = ApplicationMessage.of(head.subject(), ApplicationMessage.payloadOf(stored), head.qos(), false);
         int bytes = message.heapBytes() + ack.heapBytes();
         if (context.tryBuffer(bytes)) {
+Runnable release = message.largePayload() == null ? () -> {} : context.hold(message.keep());
             context.execute(() -> {
                 checkOrder(message, ack);
-                outbound.afterOutput(() -> context.unbuffer(bytes));
+                outbound.afterOutput(() -> { context.unbuffer(bytes); release.run(); });
             });
         } else if (!hasOverflowed.getAndSet(true)) {
             context.execute(() -> {
@@ -270,10 +268,10 @@ final class ConsumerReader {
         boolean isNew = sequence > position;
         if (isNew || (!outbound.trySettle(number, sequence) && (sequence > seen || deliveries > 1))) {
             if (!context.client.isWritable() || (isNew && !outbound.trySend(message, subscription, number, sequence))) {
-                backOff(message.heapBytes());
+                backOff(windowBytes(message));
                 return;
             } else if (isNew) {
-                onSent(sequence, message.heapBytes());
+                onSent(sequence, windowBytes(message));
             } else {
                 outbound.repeat(message, number, sequence);
             }
@@ -281,7 +279,9 @@ final class ConsumerReader {
         seen = Math.max(seen, sequence);
     }
 
-    private void onSent(long sequence, int bytes) {
+    private static int windowBytes(ApplicationMessage message) { return Math.max(message.heapBytes(), message.payloadBytes()); }
+
+private void onSent(long sequence, int bytes) {
         position = sequence;
         restartMillis = 1;
         if (window < context.options.ackPendingMax()) {

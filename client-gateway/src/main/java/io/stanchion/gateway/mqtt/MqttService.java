@@ -1,5 +1,11 @@
 package io.stanchion.gateway.mqtt;
 
+import java.util.HashMap;
+import java.util.List;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.StreamAccess;
@@ -20,6 +26,11 @@ public final class MqttService {
     private final Map<String, CompletableFuture<?>> prepared = new ConcurrentHashMap<>();
     private final Map<String, SessionReaper> reapers = new ConcurrentHashMap<>();
     private final AtomicInteger releasing = new AtomicInteger();
+
+/** Guarded by this object. */
+private final Map<LinkedSubjects, SubscriptionHandle> linkInterests = new HashMap<>();
+
+private record LinkedSubjects(String account, Subject prefix) {}
 
     /** What MQTT needs to know of the cluster. Called on any thread; must not block. */
     public interface Cluster {
@@ -50,11 +61,33 @@ public final class MqttService {
                 : new SessionClaim(
                         this,
                         new SessionContext(
-                                client, new MqttStore(streams, reserve, cluster.name(), client.publisher()), options),
+                                client, newStore(streams, client.publisher()), options),
                         request);
     }
 
-    /** Creates the streams for the first client of an account on this node. */
+    MqttStore newStore(StreamAccess streams, PublishingClient client) {
+return new MqttStore(streams, reserve, cluster.name(), client);
+}
+
+/**
+ * Asks linked servers for the messages that the account stores. To be called when its JetStream or its streams have changed.
+ *
+ * @param options null if this node has no port for MQTT
+ */
+public synchronized void updateLinkInterest(String account, @Nullable MqttOptions options) {
+StreamAccess streams = cluster.streamsOf(account);
+for (Subject prefix : List.of(MqttLinkSubjects.RETAINED, MqttLinkSubjects.MESSAGES)) {
+LinkedSubjects key = new LinkedSubjects(account, prefix);
+if (streams != null && (streams.hasStream(MqttStore.SESSIONS) || (options != null && prefix.equals(MqttLinkSubjects.RETAINED)))) {
+linkInterests.computeIfAbsent(key, added -> streams.router().subscribe(Subject.of(prefix + ">"), null, SubscriptionScope.NODE,
+new LinkedMessages(this, streams, options == null ? MqttOptions.DEFAULTS : options)));
+} else if (linkInterests.containsKey(key)) {
+linkInterests.remove(key).close();
+}
+}
+}
+
+/** Creates the streams for the first client of an account on this node. */
     CompletableFuture<?> prepare(MqttStore store, MqttOptions options) {
         return prepared.computeIfAbsent(
                 store.account(),
@@ -76,7 +109,7 @@ public final class MqttService {
         }
     }
 
-    /** A stream of the account was deleted. */
+    /** A stream of the account was deleted, or may have been. */
     public void onStreamDeleted(String account) {
         prepared.remove(account);
     }
@@ -91,7 +124,7 @@ public final class MqttService {
         StreamAccess streams = reapers.containsKey(account) ? null : watchable(account);
         if (streams != null) {
             SessionReaper reaper = new SessionReaper(
-                    new MqttStore(streams, reserve, cluster.name(), PublishingClient.remote("")), timers);
+                    newStore(streams, PublishingClient.remote("")), timers);
             if (reapers.putIfAbsent(account, reaper) == null) {
                 scan(account, reaper);
             }

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.mqtt;
 
+import java.time.Duration;
+import io.stanchion.gateway.core.LinkAsSender;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
@@ -64,13 +66,17 @@ final class MqttStore {
     /** Never read. Its interest keeps the session records in the stream. */
     private static final String KEEPER = "keep_sessions";
 
-    private static final int PAGE_MESSAGES = 256;
+    /** For the QoS 2 messages that are not stored together with their packet ID: large ones, and those of linked servers. */
+private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
+
+private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 128 << 10;
 
     private final StreamAccess streams;
     private final StorageReserve reserve;
     private final PublishingClient client;
     private final String publisher;
+private final long linkEpoch;
     private final StreamWrite.Target sessions;
     private final StreamWrite.Target retained;
     private final RoutedCopies copies;
@@ -87,7 +93,8 @@ final class MqttStore {
         this.publisher = streams.publisherOf(client);
         this.sessions = new StreamWrite.Target(streams.account(), SESSIONS);
         this.retained = new StreamWrite.Target(streams.account(), RETAINED);
-        this.copies = new RoutedCopies(cluster, streams.account());
+        this.copies = new RoutedCopies(streams.router(), cluster, streams.account());
+this.linkEpoch = client instanceof LinkAsSender link ? link.epoch() : 0;
     }
 
     String account() {
@@ -133,7 +140,7 @@ final class MqttStore {
                                 .setDescription("MQTT sessions and their messages")
                                 .setRetention(StreamConfig.Retention.INTEREST)
                                 .setDiscard(StreamConfig.Discard.NEW)
-                                .setAllowAtomic(true)
+                                .setDuplicateWindowNanos(DUPLICATE_WINDOW.toNanos()).setAllowAtomic(true)
                                 .setAllowRollup(true)),
                 putConsumer(KEEPER, keeper, PrivateSubscriber.CONNECTIONS, PutConsumerProto.Action.CREATE_OR_UPDATE));
     }
@@ -148,14 +155,20 @@ final class MqttStore {
     // Messages
 
     CompletableFuture<?> store(ApplicationMessage message) {
-        return new StreamWrite(sessions, publisher, message.toRecord(), null).submitTo(streams.log());
-    }
+        return store(message, ""); }
+
+CompletableFuture<?> store(ApplicationMessage message, String messageId) { return write(sessions, message, messageId); }
+
+private CompletableFuture<Long> write(StreamWrite.Target stream, ApplicationMessage message, String messageId) {
+StreamWrite.Target target = message.largePayload() == null ? stream : stream.chargedTo(client);
+return new StreamWrite(target, publisher, linkEpoch, message, messageId).submitTo(streams.log());
+}
 
     /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
     CompletableFuture<?> retain(ApplicationMessage message) {
         CompletableFuture<Long> stored =
-                new StreamWrite(retained, publisher, message.toRecord(), null).submitTo(streams.log());
-        return message.payload().isEmpty() ? stored.thenCompose(sequence -> tryDelete(retained, sequence)) : stored;
+                write(retained, message, "");
+        return message.payloadBytes() == 0 ? stored.thenCompose(sequence -> tryDelete(retained, sequence)) : stored;
     }
 
     /** The next messages that match a pattern; none at the end. */

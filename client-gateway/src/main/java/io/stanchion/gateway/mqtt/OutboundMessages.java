@@ -30,6 +30,7 @@ public final class OutboundMessages {
     private static final int IN_FLIGHT_MAX = 16_384;
 
     private static final int PACKET_ID_MAX = 0xffff;
+private static final byte[] NO_HEADERS = {};
 
     /** More than can be in flight. It has no common divisor with the number of IDs. */
     private static final int SKIPPED_IDS = 20_011;
@@ -198,12 +199,12 @@ public final class OutboundMessages {
     }
 
     void write(byte[] topic, ApplicationMessage message, int qos, int flags, int packetId) {
-        int bytes = message.payload().size();
+        if (context.isClosed()) {
+return; // a large payload has been released
+}
+int bytes = message.payloadBytes();
         byte[] head = Packets.publishHead(topic, qos, flags | (message.retain() ? Packets.RETAIN : 0), packetId, bytes);
-        // The output is limited as network buffers are, so it must not keep the heap array.
-        ByteBuf payload = PooledByteBufAllocator.DEFAULT
-                .directBuffer(bytes)
-                .writeBytes(message.payload().asReadOnlyByteBuffer());
+        ByteBuf payload = message.newContent(NO_HEADERS);
         try {
             context.client.write(head, payload, bytes);
         } finally {

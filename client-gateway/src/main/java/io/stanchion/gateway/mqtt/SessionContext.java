@@ -1,5 +1,9 @@
 package io.stanchion.gateway.mqtt;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
+import java.util.ArrayList;
+import java.util.List;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.limit.Limit;
@@ -22,7 +26,10 @@ final class SessionContext {
     /** Guarded by this object. */
     private final MemoryCharge buffers;
 
-    private volatile boolean isClosed;
+    /** The releases of the memory for large messages. They call listeners, so they run without a lock. */
+private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
+
+private volatile boolean isClosed;
 
     SessionContext(MqttTransport client, MqttStore store, MqttOptions options) {
         this.client = client;
@@ -37,8 +44,7 @@ final class SessionContext {
     }
 
     /** From now on, no task runs and no memory is reserved. */
-    void close() {
-        isClosed = true;
+    void close() { isClosed = true; held.forEach(this::release);
     }
 
     /** Any thread. */
@@ -96,7 +102,14 @@ final class SessionContext {
         buffers.tryResize(Math.max(0, buffers.bytes() - bytes));
     }
 
-    synchronized void releaseMemory() {
+    /** Any thread. Runs a release once: when the result runs, or when the connection ends. */
+Runnable hold(Runnable release) { held.add(release); if (isClosed) { release(release); }
+return () -> release(release);
+}
+
+private void release(Runnable release) { if (held.remove(release)) { release.run(); } }
+
+synchronized void releaseMemory() {
         state.release();
         buffers.release();
     }

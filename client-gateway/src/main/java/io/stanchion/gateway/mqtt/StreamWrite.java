@@ -1,5 +1,7 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.gateway.core.PublishingClient;
+import io.netty.buffer.ByteBuf;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
@@ -23,11 +25,18 @@ final class StreamWrite implements StreamPublication {
     private final @Nullable PublishProto batch;
     private final CompletableFuture<Long> stored = new CompletableFuture<>();
     private ByteString record;
+private long linkEpoch;
+private PublishConditions.@Nullable Builder conditions;
+private @Nullable ByteBuf largeData;
 
     record Target(StreamCommand command, String fullName) {
         Target(String account, String stream) {
-            this(StreamCommand.newBuilder().setAccount(account).setName(stream).build(), account + "/" + stream);
-        }
+            this(StreamCommand.newBuilder().setAccount(account).setName(stream).build(), account + "/" + stream); }
+
+/** For a large message, whose memory is charged to its publisher. */
+Target chargedTo(PublishingClient client) {
+return new Target(command.toBuilder().setUser(client.user()).setSource(client.source()).build(), fullName);
+}
     }
 
     /** @param batch if not null, it is stored in place of the record */
@@ -39,7 +48,16 @@ final class StreamWrite implements StreamPublication {
         this.bytes = batch == null ? record.size() : batch.getSerializedSize();
     }
 
-    /** The result is the sequence of the first record. */
+    /** @param messageId lets the stream drop a repeat; empty for none */
+StreamWrite(Target target, String publisher, long linkEpoch, ApplicationMessage message, String messageId) {
+this(target, publisher, message.toRecord(), null);
+this.linkEpoch = linkEpoch;
+this.conditions = messageId.isEmpty() ? null : PublishConditions.newBuilder().setMessageId(ByteString.copyFromUtf8(messageId));
+ByteBuf large = message.largePayload();
+this.largeData = large == null ? null : large.retainedSlice();
+}
+
+/** The result is the sequence of the first record. */
     CompletableFuture<Long> submitTo(StreamLog log) {
         log.publish(this);
         return stored;
@@ -52,7 +70,7 @@ final class StreamWrite implements StreamPublication {
 
     @Override
     public PublishConditions.@Nullable Builder conditions() {
-        return null;
+        return conditions;
     }
 
     @Override
@@ -72,8 +90,9 @@ final class StreamWrite implements StreamPublication {
 
     @Override
     public long linkEpoch() {
-        return 0;
-    }
+        return linkEpoch; }
+
+@Override public @Nullable ByteBuf largeData() { return largeData; }
 
     @Override
     public int recordBytes() {
@@ -82,14 +101,15 @@ final class StreamWrite implements StreamPublication {
 
     @Override
     public int overheadBytes() {
-        return OVERHEAD_BYTES + target.fullName.length();
+        return OVERHEAD_BYTES + target.fullName.length() + (conditions == null ? 0 : conditions.getMessageId().size());
     }
 
     @Override
     public void writeRecord(byte[] entry, int offset) {
         record.copyTo(entry, offset);
-        record = ByteString.EMPTY;
-    }
+        releaseContent(); }
+
+private void releaseContent() { record = ByteString.EMPTY; if (largeData != null) { largeData.release(); largeData = null; } }
 
     @Override
     public void onStored(long sequence) {
@@ -113,6 +133,6 @@ final class StreamWrite implements StreamPublication {
 
     @Override
     public void onRefused(Refusal reason) {
-        onError(JetStreamError.ofRefusal(reason));
+        releaseContent(); onError(JetStreamError.ofRefusal(reason));
     }
 }

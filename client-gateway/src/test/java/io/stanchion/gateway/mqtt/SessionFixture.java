@@ -311,4 +311,6 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     public void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply) {
         log.append("", command, onReply);
     }
+
+    @Override public Runnable reserveLarge(int bytes, Runnable onGranted) { onGranted.run(); return () -> {}; }
 }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
@@ -240,8 +241,7 @@ public final class Router implements MessageBus {
      */
     public boolean tryDeliverFromPeer(Subject subject, Supplier<MessagePage> page) {
         SubscriberSet interests = tryMatch(subject);
-        if (interests == null || !interests.takesPlainPages() || RoutedReplyPrefix.isIn(subject)) {
-            return false;
+        if (interests == null || !interests.takesPlainPages() || RoutedReplyPrefix.isIn(subject) || MqttLinkSubjects.contains(subject)) { return false;
         }
         MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests, ALL_INTEREST);
         return true;
@@ -283,7 +283,7 @@ public final class Router implements MessageBus {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
-        if (!interests.links().isEmpty() || sharesRequests) {
+        if (!interests.links().isEmpty() || sharesRequests || MqttLinkSubjects.contains(message.subject())) {
             return deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED, null);
         }
         boolean isTaken = offerToFallback(message, interests, null);
@@ -479,7 +479,12 @@ public final class Router implements MessageBus {
                         || !found.links().members(queueGroup).isEmpty());
     }
 
-    /** Whether a link of this node or of another node has announced exactly this pattern. */
+    /** Whether a link of any node, or a stream, has interest in this literal subject. */
+public boolean reachesLinkOrStream(Subject subject) {
+return mayMatch(subject, found -> !found.links().isEmpty() || found.plain().hasStream());
+}
+
+/** Whether a link of this node or of another node has announced exactly this pattern. */
     public boolean isAnnouncedByLink(Subject pattern) {
         return !trie().at(pattern).links().isEmpty();
     }

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
@@ -93,8 +95,13 @@ final class LeafForwarder implements InterestFilter {
 
     private boolean sends(Message message) {
         Subject subject = message.subject();
-        return !isLocal(subject) && (ownDomain == null || !subject.startsWith(ownDomain)) && rules.sends(message);
-    }
+        return !isLocal(subject) && (ownDomain == null || !subject.startsWith(ownDomain)) && !deniesMqttCopy(rules.permissions().subscribe(), subject) && rules.sends(message); }
+
+/** A denied subject must not cross the link behind a prefix. */
+private static boolean deniesMqttCopy(SubjectRules subjects, Subject subject) {
+Subject published = MqttLinkSubjects.publishedIn(subject);
+return published != null && subjects.denies(published, null);
+}
 
     /**
      * Whether this interest shows a loop. Some versions of nats-server send the marker of a spoke to the other servers of its cluster. So the
@@ -128,7 +135,7 @@ final class LeafForwarder implements InterestFilter {
         // that checks it.
         if ((isRouted && (RoutedReplyPrefix.isIn(match.subject()) || match.reachesService()))
                 || isLocal(match.subject())
-                || !rules.takesMessage(match)) {
+                || deniesMqttCopy(rules.permissions().publish(), match.subject()) || !rules.takesMessage(match)) {
             return false;
         }
         Subject reply = frame.reply();

@@ -1,5 +1,6 @@
 package io.stanchion.node.peer;
 
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
@@ -90,13 +91,13 @@ final class RoutedMessageEncoder {
         return routed;
     }
 
-    /** The other node names the user in its audit log, and checks who sends to an inbox. Other messages save the bytes. */
+    /** The other node names the user in its audit log, and checks who sends to an inbox or to the MQTT store of a link. Other messages save the bytes. */
     static String userFor(Subject subject, PublishingClient sender) {
         if (subject.startsWith(SYSTEM_REQUEST) || subject.startsWith(MEMBER_REQUEST)) {
             return sender.user();
         }
         Login login = sender.login();
-        return login.isAuthenticated() && InboxPrefix.of(subject) != null ? login.user() : "";
+        return login.isAuthenticated() && (InboxPrefix.of(subject) != null || MqttLinkSubjects.contains(subject)) ? login.user() : "";
     }
 
     /** The memory of a pooled buffer is used again when the message was delivered here, so such a message is copied. */

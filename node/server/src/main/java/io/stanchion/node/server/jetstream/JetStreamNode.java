@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
@@ -78,9 +79,11 @@ public final class JetStreamNode implements AutoCloseable {
                 ? parts.gateway().serverId()
                 : config.gateway().clusterName();
         this.mqtt = new MqttService(
-                new MqttCluster(cluster, parts, catalog, group),
+                new MqttCluster(cluster + " " + configured.domain(), parts, catalog, group),
                 parts.calls().context().timers());
         parts.gateway().state().serveMqtt(mqtt);
+MqttConfig port = config.gateway().mqtt();
+catalog.onChange(account -> mqtt.updateLinkInterest(account, port.isOn() ? port.options() : null));
         server.serveJetStream(queries);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.leadership()

@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -42,7 +43,8 @@ final class StreamCatalog implements AutoCloseable {
     // Guarded by this.
     private final Map<String, Account> accounts = new HashMap<>();
     private final Map<String, SubscriptionHandle> refusals = new HashMap<>();
-    private boolean isServing;
+    private Consumer<String> onChanged = account -> {};
+private boolean isServing;
     private boolean isClosed;
 
     /** @param isEnabled whether an account has JetStream */
@@ -51,7 +53,10 @@ final class StreamCatalog implements AutoCloseable {
         this.newService = newService;
     }
 
-    /** Null if there is no such stream. Takes no lock. */
+    /** The listener gets an account whose service or streams may have changed. It is called under the lock. */
+synchronized void onChange(Consumer<String> listener) { onChanged = listener; }
+
+/** Null if there is no such stream. Takes no lock. */
     @Nullable
     StreamConfig find(String account, String name) {
         return streamsByAccount.getOrDefault(account, Map.of()).get(name);
@@ -111,8 +116,8 @@ final class StreamCatalog implements AutoCloseable {
         if (service != null && config == null) {
             service.onStreamDeleted(name);
         } else if (service != null && config != null) {
-            service.onStream(config);
-        }
+            service.onStream(config); }
+onChanged.accept(account);
     }
 
     /** The replica has opened a database with these streams. Those that have not changed are served without a gap. */
@@ -170,8 +175,8 @@ final class StreamCatalog implements AutoCloseable {
         if (isServing && !hasService && !importsApi(account) && account.defaultJetStreamDomain() == null) {
             refusals.computeIfAbsent(name, added -> JetStreamService.refuse(account.router()));
         } else {
-            Optional.ofNullable(refusals.remove(name)).ifPresent(SubscriptionHandle::close);
-        }
+            Optional.ofNullable(refusals.remove(name)).ifPresent(SubscriptionHandle::close); }
+onChanged.accept(name);
     }
 
     private JetStreamService start(Account account) {
