@@ -1,5 +1,7 @@
 package io.stanchion.testkit;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -9,7 +11,7 @@ import java.net.Socket;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Forwards connections to a loopback port, and can cut or stall them. Thread-safe; each connection has two threads of its own. */
+/** Forwards connections to a loopback port, and can cut, stall or throttle them. Thread-safe; each connection has two threads of its own. */
 public final class TcpProxy implements AutoCloseable {
     private static final int BACKLOG = 50;
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -25,6 +27,7 @@ public final class TcpProxy implements AutoCloseable {
     private final InetSocketAddress targetAddress;
     private final Set<Socket> sockets = new HashSet<>();
     private State state = State.OPEN;
+private volatile long nanosPerByte;
 
     private TcpProxy(int port, InetSocketAddress targetAddress) throws IOException {
         this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
@@ -71,7 +74,10 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    public void heal() {
+    /** Limits each direction of each connection. */
+public void throttle(int bytesPerSecond) { nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond; }
+
+public void heal() {
         enter(State.OPEN);
     }
 
@@ -120,8 +126,8 @@ public final class TcpProxy implements AutoCloseable {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 awaitEndOfStall();
                 if (!to.isOutputShutdown()) {
-                    to.getOutputStream().write(buffer, 0, count);
-                }
+                    to.getOutputStream().write(buffer, 0, count); }
+LockSupport.parkNanos(count * nanosPerByte);
             }
         } catch (IOException e) {
             // one side is gone; the other side learns of it below

@@ -302,8 +302,9 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         }
     }
 
-    @Override
-    public void failAsStale(String logged) {
+    @Override public boolean mayArriveSlowly() { return false; }
+
+@Override public void failAsStale(String logged) {
         fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 

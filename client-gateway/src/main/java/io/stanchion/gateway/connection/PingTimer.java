@@ -45,7 +45,13 @@ public final class PingTimer {
 
         void sendPing();
 
-        /** Ends the connection. */
+/** Whether bytes have moved during the last interval, so that a PING or its PONG may be waiting behind them. */
+boolean isTransferring();
+
+/** The other side is active, so the timer sends no PING. */
+void onPingSkipped();
+
+/** Ends the connection. */
         void onStale();
     }
 
@@ -73,8 +79,11 @@ public final class PingTimer {
 
         @Override
         public void sendPing() {
-            writer.write(NatsLineEncoder.ping());
-        }
+            writer.write(NatsLineEncoder.ping()); }
+
+@Override public boolean isTransferring() { return false; }
+
+@Override public void onPingSkipped() {}
 
         @Override
         public void onStale() {
@@ -166,7 +175,7 @@ public final class PingTimer {
     private void onTick() {
         long now = gateway.nanoTime();
         boolean active = now - lastActivity.get() < TimeUnit.MILLISECONDS.toNanos(intervalMillis());
-        if (active) {
+        if (active || target.isTransferring()) {
             unanswered = 0;
         }
         boolean roundTripIsOld = !pinged || now - pingedNanos > ROUND_TRIP_GOOD_FOR_NANOS;
@@ -175,8 +184,7 @@ public final class PingTimer {
                 target.onStale();
                 return;
             }
-            ping(now);
-        }
+            ping(now); } else if (active) { target.onPingSkipped(); }
         schedule(intervalMillis());
     }
 

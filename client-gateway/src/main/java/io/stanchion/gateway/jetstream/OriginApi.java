@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
@@ -88,25 +89,34 @@ final class OriginApi {
                 .setIdleHeartbeatNanos(HEARTBEAT_NANOS)
                 .setInactiveThresholdNanos(INACTIVE_NANOS);
         List<String> filters = StreamSources.filtersOf(source);
-        String subject = subjectOf("CREATE");
         if (filters.size() > 1) {
             config.addAllFilterSubjects(filters);
-        } else if (!source.getFilterSubject().isEmpty() || source.getSubjectTransformsCount() > 0) {
+        } else if (hasFilter()) {
             config.setFilterSubject(filters.get(0));
-            subject += JetStreamFieldRules.bytes(filters.get(0)) > FILTER_BYTES_MAX
-                    ? ""
-                    : "." + config.getName() + "." + filters.get(0);
         }
         byte[] body = ApiJson.writeRequest(new CreateRequest(source.getName(), ConsumerConfigJson.of(config.build())));
-        return send(subject, List.of(reply, Subject.of(config.getDeliverSubject())), identityHeader(identity), body);
-    }
+        return send(createSubject(config.getName()), List.of(reply, Subject.of(config.getDeliverSubject())), identityHeader(identity), body); }
+
+private boolean hasFilter() { return !source.getFilterSubject().isEmpty() || source.getSubjectTransformsCount() > 0; }
+
+private String createSubject(String consumer) {
+List<String> filters = StreamSources.filtersOf(source);
+boolean namesFilter = hasFilter() && filters.size() == 1 && JetStreamFieldRules.bytes(filters.get(0)) <= FILTER_BYTES_MAX;
+return subjectOf("CREATE") + (namesFilter ? "." + consumer + "." + filters.get(0) : "");
+}
 
     /** Moves a durable back to its ack floor. Returns false if nobody listens. */
     boolean tryReset(String consumer, String identity, Subject reply) {
         return send(subjectOf("RESET") + "." + consumer, List.of(reply), identityHeader(identity), new byte[0]);
     }
 
-    void delete(String consumer) {
+    /** Sends a request that the origin refuses. It has the subject of the real request, because imports and permissions may allow no other. */
+boolean tryProbe(String consumer, Subject reply) {
+String subject = source.hasConsumer() ? subjectOf("RESET") + "." + consumer : createSubject(consumer);
+return send(subject, List.of(reply), ByteString.EMPTY, (source.hasConsumer() ? "[]" : "{}").getBytes(UTF_8));
+}
+
+void delete(String consumer) {
         send(subjectOf("DELETE") + "." + consumer, List.of(newReplySubject()), ByteString.EMPTY, new byte[0]);
     }
 

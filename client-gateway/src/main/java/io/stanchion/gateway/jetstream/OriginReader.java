@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -25,15 +26,26 @@ import org.jspecify.annotations.Nullable;
  * the position in the log, and a message is acknowledged only when the log has it. Any gap or silence leads to a new consumer. Owned by one
  * thread, which calls {@link #poll} after each change, when a retry is due, and at least once a second;
  * any thread may call {@link #describe}.
+ *
+ * <p>On a slow link, responses and heartbeats wait behind messages, and each new consumer would lengthen that queue. So after a timeout the reader sends a
+ * probe, whose answer waits in the same queue. The origin counts as silent only if that answer comes first.
  */
 public final class OriginReader {
     /** For a response, and between two heartbeats. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The timeout doubles up to this many times while nothing arrives, because one message may take long on a slow link. */
+    /** The timeout doubles up to this many times while sessions time out, because the answer to a probe may take a faster path than the messages. */
     private static final int TIMEOUT_DOUBLINGS_MAX = 3;
 
-    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+    /** After this many probes without an answer, the stream reports an error. */
+private static final int UNREPORTED_PROBES_MAX = 2;
+
+/** Ten minutes. */
+private static final int PROBES_MAX = 120;
+
+private static final String SILENT = "no messages or heartbeats from the origin; check the link, and the import and the permissions of the deliver subject";
+
+private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** A stream that refuses messages may do so for days, and must leave the memory to others. */
@@ -71,6 +83,7 @@ public final class OriginReader {
     private long retryNanos;
     private long connectedNanos;
     private int timeouts;
+private @Nullable Probe probe;
     private String answered = "";
     private int unheardAnswers;
 
@@ -81,7 +94,16 @@ public final class OriginReader {
     /** @param onChanged asks for a {@link #poll}; called on any thread */
     public record Context(Account account, boolean isMirror, Supplier<MemoryCharge> newCharge, Runnable onChanged) {}
 
-    /** @param stableName of the consumer, the same for each leader */
+    /** The probes of one period of silence. */
+private final class Probe {
+final Subject reply = OriginApi.newReplySubject();
+final AtomicBoolean isAnswered = new AtomicBoolean();
+final SubscriptionHandle interest = context.account.router().subscribe(reply, null, SubscriptionScope.CLUSTER, answer -> {
+isAnswered.set(true); context.onChanged.run(); return true; });
+int sent;
+}
+
+/** @param stableName of the consumer, the same for each leader */
     public OriginReader(Context context, StreamSource source, String stableName, long nowNanos) {
         this.context = context;
         this.source = source;
@@ -151,7 +173,22 @@ public final class OriginReader {
         }
     }
 
-    private void extendTimeout(long nowNanos) {
+    /** To be read before the session is, which gets all that precedes the answer. */
+private boolean isProbeAnswered() { return probe != null && probe.isAnswered.get(); }
+
+/** Sends a probe if one is due. Returns false if no answer can be expected. */
+private boolean tryProbe(long nowNanos) {
+if (nowNanos - dueNanos < 0) { return true; }
+Probe open = probe == null ? new Probe() : probe;
+probe = open;
+dueNanos = nowNanos + TIMEOUT_NANOS;
+if (++open.sent > UNREPORTED_PROBES_MAX || consumer.isEmpty()) { error = consumer.isEmpty() ? noResponse() : failure(SILENT); }
+return open.sent <= PROBES_MAX && api.tryProbe(stableName, open.reply);
+}
+
+private void endProbe() { if (probe != null) { probe.interest.close(); probe = null; } }
+
+private void extendTimeout(long nowNanos) { endProbe();
         dueNanos = nowNanos
                 + (TIMEOUT_NANOS
                         << (consumer.isEmpty() ? Math.min(1, timeouts) : Math.min(TIMEOUT_DOUBLINGS_MAX, timeouts)));
@@ -182,8 +219,9 @@ public final class OriginReader {
     }
 
     private void awaitResponse(OriginSession open, long nowNanos) {
-        OriginSession.Reply reply = open.takeReply();
-        if (reply == null ? nowNanos - dueNanos >= 0 : reply.json().isEmpty()) {
+        boolean isOvertaken = isProbeAnswered();
+OriginSession.Reply reply = open.takeReply();
+        if (reply == null ? (isOvertaken || !tryProbe(nowNanos)) : reply.json().isEmpty()) {
             timeouts += reply == null ? 1 : 0;
             retry(open.problem().isEmpty() ? unreachable() : failure(open.problem()), nowNanos);
         } else if (reply != null) {
@@ -244,17 +282,17 @@ public final class OriginReader {
             open.shrinkTo(BLOCKED_BYTES_MAX);
         }
         lag = open.lag();
-        if (open.takeHeard()) {
+        boolean isOvertaken = isProbeAnswered();
+if (open.takeHeard()) {
             heardNanos = nowNanos;
-            timeouts = 0;
+            timeouts = open.isCaughtUp() ? 0 : timeouts;
             retryNanos = nowNanos - connectedNanos > RETRY_NANOS_MAX ? 0 : retryNanos;
             extendTimeout(nowNanos);
             error = warning(request != null && unheardAnswers >= UNHEARD_ANSWERS_MAX);
-        } else if (nowNanos - dueNanos >= 0 && !open.isEnded()) {
+        } else if (!open.isEnded() && (isOvertaken || !tryProbe(nowNanos))) {
             timeouts++;
             open.end();
-            error = failure(
-                    "no messages or heartbeats from the origin; check the link, and the import and the permissions of the deliver subject");
+            error = failure(SILENT);
         }
         if (open.isEnded()) {
             unsubscribe();
@@ -276,7 +314,10 @@ public final class OriginReader {
 
     private ApiError unreachable() {
         isLegacy = false; // the origin may return with another version
-        return failure("no response to " + api.subjectOf(source.hasConsumer() ? "RESET" : "CREATE")
+        return noResponse(); }
+
+private ApiError noResponse() {
+return failure("no response to " + api.subjectOf(source.hasConsumer() ? "RESET" : "CREATE")
                 + "; check the link or the import, and that the stream exists");
     }
 
@@ -330,7 +371,7 @@ public final class OriginReader {
         }
     }
 
-    private void unsubscribe() {
+    private void unsubscribe() { endProbe();
         subscriptions.forEach(SubscriptionHandle::close);
         subscriptions.clear();
     }

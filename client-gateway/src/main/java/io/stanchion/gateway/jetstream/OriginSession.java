@@ -224,7 +224,9 @@ final class OriginSession implements Subscriber {
         return !messages.isEmpty() && messages.getLast().getSequence() > copied;
     }
 
-    synchronized long lag() {
+    synchronized boolean isCaughtUp() { return pending == 0; }
+
+synchronized long lag() {
         return pending + messages.size();
     }
 

@@ -87,8 +87,9 @@ final class LargeLinkMessageReader implements LargePayloadCollector, LargeMessag
         return link.memory().owner();
     }
 
-    @Override
-    public void failAsStale(String logged) {
+    @Override public boolean mayArriveSlowly() { return link.input().hasReadWithin(2 * waitMaxMillis); }
+
+@Override public void failAsStale(String logged) {
         link.fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import java.util.concurrent.TimeUnit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.ConnectionLimits;
@@ -65,6 +66,7 @@ final class LinkInput implements LinkSink {
     private boolean hasReadInfo;
     private boolean hasNewTraffic;
     private boolean hasEnded;
+private long lastReadNanos;
 
     /** Whether the last read has filled its buffer. The socket then has more input, which waits for the event loop and not for the network. */
     private boolean wasReadFull;
@@ -180,7 +182,10 @@ final class LinkInput implements LinkSink {
         }
     }
 
-    void onReadComplete() {
+    /** Also counts the bytes of an incomplete message, TLS record or WebSocket frame. */
+boolean hasReadWithin(long millis) { return gateway.nanoTime() - lastReadNanos < TimeUnit.MILLISECONDS.toNanos(millis); }
+
+void onReadComplete() { lastReadNanos = gateway.nanoTime();
         incompleteBytes.set((long) parser.bufferBytes()
                 + link.tls().bufferBytes()
                 + link.webSocket().bufferBytes());

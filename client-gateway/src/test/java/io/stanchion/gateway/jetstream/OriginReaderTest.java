@@ -97,7 +97,14 @@ class OriginReaderTest {
         return config;
     }
 
-    private void deliver(String subject) {
+    private static boolean isProbe(Message request) { return request.content().toString(UTF_8).equals("{}"); }
+
+private void refuseProbe() {
+assertThat(requests.element()).matches(OriginReaderTest::isProbe);
+send(String.valueOf(requests.remove().reply()), null, "", "{'error':{'err_code':10056}}");
+}
+
+private void deliver(String subject) {
         sequence += 2;
         consumerSequence++;
         String domain = sequence % 3 == 0 ? "far.hash." : "";
@@ -145,9 +152,7 @@ class OriginReaderTest {
                 case 7 -> position.setError(JetStreamError.MAX_BYTES_EXCEEDED.toProto());
                 default -> deliver(deliverSubject);
             }
-            if (!requests.isEmpty() && random.nextBoolean()) {
-                accept("one");
-            }
+            if (!requests.isEmpty() && isProbe(requests.element())) { refuseProbe(); } else if (!requests.isEmpty() && random.nextBoolean()) { accept("one"); }
             copy(random.nextInt(5));
             position.clearError();
         }
@@ -204,8 +209,7 @@ class OriginReaderTest {
         }
         assertThat(error()).contains("stalled");
 
-        nowNanos += 5 * SECOND;
-        copy(1);
+        nowNanos += 5 * SECOND; copy(1); refuseProbe(); copy(1);
         assertThat(error()).contains("no messages or heartbeats");
         assertThat(requests).hasSize(1);
     }
@@ -234,4 +238,22 @@ class OriginReaderTest {
 
         assertThat(requests).hasSize(1);
     }
+
+    @Test void shouldKeepItsConsumerWhileTheLinkDelaysAllThatTheOriginSends() throws ApiException {
+copy(1);
+waitAMinute();
+accept("one");
+copy(1);
+for (int i = 0; i < 3; i++) {
+waitAMinute();
+deliver(deliverSubject);
+copy(1);
+while (!requests.isEmpty()) { refuseProbe(); }
+}
+
+assertThat(stored).containsExactly(2L, 4L, 6L);
+assertThat(error()).isEmpty();
+}
+
+private void waitAMinute() { for (int i = 0; i < 60; i++) { nowNanos += SECOND; copy(1); } }
 }
