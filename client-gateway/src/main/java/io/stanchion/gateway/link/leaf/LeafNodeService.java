@@ -41,7 +41,7 @@ public final class LeafNodeService implements LinkService {
     }
 
     private LoopDetector loopDetector(String account) {
-        return new LoopDetector(context.clusterIdentity() + "\n" + context.clusterName(), markerSuffix, account);
+        return new LoopDetector(context.clusterIdentity() + "\n" + context.initialClusterName(), markerSuffix, account);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.link.Link;
@@ -49,6 +50,7 @@ final class RouteDialect implements LinkDialect {
 
     private @Nullable Authenticator checkedBy;
     private @Nullable RouteHandshake sent;
+private @Nullable ClusterName sentName;
     private SubjectRules peerExports = SubjectRules.ALL;
     private long changedInfoBytes;
 
@@ -80,10 +82,9 @@ final class RouteDialect implements LinkDialect {
 
     private void sendFirstInfo(RouteHandshake greeting) {
         if (sent == null) {
-            sent = greeting;
-            link.sendInfo(greeting.info());
-        }
-    }
+            sendInfo(greeting); } }
+
+private void sendInfo(RouteHandshake greeting) { sent = greeting; sentName = context.presentName(); link.sendInfo(greeting.info(sentName)); }
 
     @Override
     public void onConnect(LinkJson connect) {
@@ -100,8 +101,7 @@ final class RouteDialect implements LinkDialect {
             sendFirstInfo(greeting);
         }
         authenticate(() -> {
-            sendFirstInfo(greeting);
-            isOwnCluster(connect);
+            adoptName(connect); sendFirstInfo(greeting); isOwnCluster(connect);
         });
     }
 
@@ -110,8 +110,14 @@ final class RouteDialect implements LinkDialect {
         link.authenticate(checkedBy, login, "", user -> then.run());
     }
 
-    /** Refuses another cluster. A server without a configured name takes ours. */
-    private boolean isOwnCluster(LinkJson greetingOfPeer) {
+    /** The other routes stay open, and their servers learn the name from an INFO. */
+private void adoptName(LinkJson greetingOfPeer) {
+ClusterName named = RouteInfo.clusterIn(greetingOfPeer);
+if (RouteInfo.isName(named.text()) && context.tryAdopt(named)) { routes.table().forEach(RouteDialect::onSettingsChanged); }
+}
+
+/** Refuses another cluster. If one side has no configured name, both agree on one. */
+private boolean isOwnCluster(LinkJson greetingOfPeer) { adoptName(greetingOfPeer);
         String named = greetingOfPeer.text("cluster");
         String own = context.clusterName();
         if (named.isEmpty() || named.equals(own) || greetingOfPeer.flag("cluster_dynamic")) {
@@ -223,9 +229,9 @@ final class RouteDialect implements LinkDialect {
         });
     }
 
-    /** The peer has reloaded its permissions, or is stopping. */
+    /** The peer has reloaded its permissions, has taken another cluster name, or is stopping. */
     private void onChangedInfo(RoutedServer server, LinkJson info) {
-        if (info.flag("ldm")) {
+        if (!isOwnCluster(info)) { return; } else if (info.flag("ldm")) {
             server.onLameDuck();
             routes.table().publish();
             awaitControlThread();
@@ -241,15 +247,14 @@ final class RouteDialect implements LinkDialect {
         Objects.requireNonNull(accounts).change(permissions());
     }
 
-    /** Applies a reload, or tells the peer that this node is stopping. */
+    /** Applies a reload or a new cluster name, or tells the peer that this node is stopping. */
     void onSettingsChanged() {
         RouteHandshake present = routes.greeting();
-        if (accounts == null || present.equals(sent)) {
+        if (accounts == null || (present.equals(sent) && context.presentName().equals(sentName))) {
             return;
         }
-        sent = present;
         accounts.change(permissions());
-        link.sendInfo(present.info());
+        sendInfo(present);
         if (checkedBy != null && !checkedBy.equals(present.settings().authenticator())) {
             authenticate(() -> {});
         }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
@@ -25,26 +26,24 @@ record RouteHandshake(LinkContext context, LoadedRouteConfig settings, int port,
 
     /** On a route, {@code name} is the ID of the server. */
     LinkJson connect(LinkUrl url) {
-        return new LinkJson()
+        return RouteInfo.withCluster(new LinkJson(), context.presentName())
                 .put("verbose", false)
                 .put("pedantic", false)
                 .put("echo", true)
                 .putCredentials(url.credentials())
                 .put("tls_required", settings.tls() != null)
                 .put("name", context.serverId())
-                .put("cluster", context.clusterName())
                 .put("headers", true)
                 .put("lnoc", true)
                 .put("lnocu", true);
     }
 
-    LinkJson info() {
+    LinkJson info(ClusterName name) {
         RouteConfig config = settings.config();
         ClientAddresses clients = config.noAdvertise() || isLameDuck
                 ? ClientAddresses.NONE
                 : context.server().addresses();
-        return withAddress(context.newInfo())
-                .put("cluster", context.clusterName())
+        return withAddress(RouteInfo.withCluster(context.newInfo(), name))
                 .put(RouteInfo.CLUSTER_IDENTITY, context.clusterIdentity())
                 .put("lnoc", true)
                 .put("lnocu", true)

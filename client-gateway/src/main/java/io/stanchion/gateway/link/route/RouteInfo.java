@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -76,17 +77,20 @@ record RouteInfo(
                 : LinkUrl.parse(url, RouteConfig.DEFAULT_PORT).map(LinkUrl::address);
     }
 
-    static String urlOf(String address) {
+    static LinkJson withCluster(LinkJson json, ClusterName name) { return json.put("cluster", name.text()).putIfSet("cluster_dynamic", name.isDynamic()); }
+
+static ClusterName clusterIn(LinkJson json) { return new ClusterName(json.text("cluster"), json.flag("cluster_dynamic")); }
+
+static String urlOf(String address) {
         return "nats-route://" + address + "/";
     }
 
     /** Asks another server to dial this one. Host and port let it recognize a server that it has configured, and dials anyway. */
-    LinkJson toGossip(String cluster) {
+    LinkJson toGossip(ClusterName cluster) {
         LinkUrl url = LinkUrl.parse(address, RouteConfig.DEFAULT_PORT).orElseThrow();
-        return new LinkJson()
+        return withCluster(new LinkJson(), cluster)
                 .put("server_id", serverId)
                 .put("server_name", serverName)
-                .put("cluster", cluster)
                 .put("host", url.host())
                 .put("port", url.port())
                 .put("ip", urlOf(address))

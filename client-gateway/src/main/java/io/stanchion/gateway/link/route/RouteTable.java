@@ -47,7 +47,7 @@ final class RouteTable {
     void onConfirmed(RoutedServer server) {
         context.execute(() -> {
             if (!server.info().address().isEmpty()) {
-                confirmed.forEach(other -> other.link().sendInfo(server.info().toGossip(context.clusterName())));
+                confirmed.forEach(other -> other.link().sendInfo(server.info().toGossip(context.presentName())));
             }
             confirmed.add(server);
             publishNow();

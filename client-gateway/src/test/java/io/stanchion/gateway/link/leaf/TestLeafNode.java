@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.link.ClusterName;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
@@ -44,7 +45,7 @@ final class TestLeafNode implements AutoCloseable {
                 .authenticator(clients)
                 .build();
         server = NatsServer.start(gateway, accounts, () -> false, () -> true);
-        context = new LinkContext(server, facts, () -> cluster, () -> cluster);
+        context = new LinkContext(server, facts, () -> new ClusterName(cluster, false), () -> cluster);
         leafNodes = new LeafNodeService(context, config);
         context.serving().assign(hub -> 1);
         leafNodes.open();

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.link.ClusterName;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 
 import io.stanchion.gateway.core.SubjectRules;
@@ -42,6 +43,7 @@ final class RouteNode implements AutoCloseable {
         int port;
         String advertise = "";
         boolean noAdvertise;
+ClusterName cluster = new ClusterName(CLUSTER, false);
         String user = "";
         String password = "";
         TlsSettings tls = TlsSettings.OFF;
@@ -102,7 +104,7 @@ final class RouteNode implements AutoCloseable {
                 .authenticator(new Authenticator(users, "", TIMEOUT_MILLIS))
                 .build();
         this.server = NatsServer.start(config, new Accounts(), () -> false, () -> true);
-        this.context = new LinkContext(server, facts, () -> CLUSTER, () -> group);
+        this.context = new LinkContext(server, facts, () -> settings.cluster, () -> group);
         this.routes = new RouteLinkService(context, settings.toConfig());
         routes.open();
     }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.supercluster;
 
+import io.stanchion.gateway.link.ClusterName;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 
 import io.stanchion.gateway.core.account.Accounts;
@@ -99,7 +100,7 @@ final class TestNode implements AutoCloseable {
                 .build();
         this.settings = settings;
         this.server = NatsServer.start(config, new Accounts(), () -> false, () -> true);
-        this.context = new LinkContext(server, facts, () -> settings.name, () -> settings.name);
+        this.context = new LinkContext(server, facts, () -> new ClusterName(settings.name, false), () -> settings.name);
         this.superCluster = new SuperCluster(context, settings.toConfig());
         superCluster.open();
     }

@@ -1,5 +1,6 @@
 package io.stanchion.node.server;
 
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata;
@@ -59,7 +60,10 @@ final class NodeLinks implements AutoCloseable {
         this.identity =
                 new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), foundedNanos);
         this.facts = facts;
-        this.context = new LinkContext(server, facts, identity::name, identity::id);
+        boolean isDynamic = node.natsClusterName().isEmpty() && config.routes() != null;
+// The greatest dynamic name remains. A nats-server that changes its name closes its routes, so ours sorts first.
+String prefix = isDynamic ? "0-" : "";
+this.context = new LinkContext(server, facts, () -> new ClusterName(prefix + identity.name(), isDynamic), identity::id);
         this.links = new ServerLinks(context, config);
         facts.set(Topic.SERVER_ID, List.of(server.serverId()));
         facts.set(Topic.SERVER_NAME, List.of(server.serverName()));
@@ -87,7 +91,7 @@ final class NodeLinks implements AutoCloseable {
         try {
             if (!isStopping) {
                 if (config.isOn()) {
-                    log.info("Cluster name is {}", identity.name());
+                    log.info("Cluster name is {}", context.clusterName());
                 }
                 links.open();
             }

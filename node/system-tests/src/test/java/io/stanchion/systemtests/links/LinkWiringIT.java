@@ -75,7 +75,7 @@ class LinkWiringIT {
             assertThat(clusterAt(firstPort + 1)).isEqualTo(name);
         }
         try (TestCluster another = TestCluster.startWith(routes, 1, List.of())) {
-            assertThat(clusterAt(firstPort)).startsWith("stanchion-").isNotEqualTo(name);
+            assertThat(clusterAt(firstPort)).startsWith("0-stanchion-").isNotEqualTo(name);
         }
     }
 

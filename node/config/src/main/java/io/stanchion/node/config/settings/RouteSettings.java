@@ -69,8 +69,8 @@ final class RouteSettings {
     }
 
     /**
-     * Without JetStream and streaming, a cluster can only be one of core NATS. A block with neither routes nor a name stays closed, because
-     * sample files have such a block for a single server.
+     * Without JetStream and streaming, a cluster can only be one of core NATS. A block with only a port is that of a seed server. But sample
+     * files have such a block for a single server too, so it stays closed if it would be a way around the logins.
      */
     static void implyForCoreNats(SettingValues values, ProgramName program, ConfigErrors errors) {
         Block block = values.find(ServerModeValidator.NATS_CLUSTER) instanceof Block given ? given : null;
@@ -80,7 +80,7 @@ final class RouteSettings {
         boolean isCluster = (listen != null && String.valueOf(listen.text()).contains("://"))
                 || (block != null
                         && (FeaturePredicate.asksFor(block, "routes", "name")
-                                || values.isSet(ServerModeValidator.ROUTES)));
+                                || values.isSet(ServerModeValidator.ROUTES) || isSeed(block, values)));
         boolean isExplicit = areOn(values)
                 || (block != null
                         && block.map().entries().stream()
@@ -101,7 +101,12 @@ final class RouteSettings {
         }
     }
 
-    /** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */
+    private static boolean isSeed(Block block, SettingValues values) {
+return FeaturePredicate.asksFor(block, "port", "listen") && (FeaturePredicate.asksFor(block, "authorization", "tls")
+|| !(AdminAuthSettings.haveLogins(values) || LeafSettings.haveLogins(values)));
+}
+
+/** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */
     static void adoptFlags(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
             return;
