@@ -360,9 +360,19 @@ public enum Difference {
             "A client must not forge the session of another user."),
     MQTT_OVER_LINKS(
             Area.MQTT,
-            "Shares sessions and retained messages over links, and can keep them in the `js_domain` of another server.",
-            "Keeps them in one cluster. A leaf node needs its own JetStream.",
+            "Shares sessions between the clusters of a super-cluster, and can keep them in the `js_domain` of another server.",
+            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A leaf node needs its own JetStream.",
             "A session is stored through the log of its cluster."),
+    MQTT_LINK_SUBJECTS(
+            Area.MQTT,
+            "Lets NATS clients read and publish the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>`. They also carry denied subjects over a leaf link.",
+            "Exchanges them only with linked servers, and applies the deny lists of a leaf link to the subject behind the prefix.",
+            "The copies would be a way around permissions."),
+    MQTT_RETAINED_BEFORE_FIRST_CLIENT(
+            Area.MQTT,
+            "Stores the retained messages of another domain only after the first MQTT client of the account has connected.",
+            "Stores them if it has a port for MQTT.",
+            "The first subscriber would miss them."),
     MQTT_SESSION_OWNER(
             Area.MQTT,
             "Gives a session to any user who names its client ID.",

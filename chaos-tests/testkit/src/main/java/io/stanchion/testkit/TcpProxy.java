@@ -1,7 +1,5 @@
 package io.stanchion.testkit;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -10,6 +8,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Forwards connections to a loopback port, and can cut, stall or throttle them. Thread-safe; each connection has two threads of its own. */
 public final class TcpProxy implements AutoCloseable {
@@ -27,7 +27,7 @@ public final class TcpProxy implements AutoCloseable {
     private final InetSocketAddress targetAddress;
     private final Set<Socket> sockets = new HashSet<>();
     private State state = State.OPEN;
-private volatile long nanosPerByte;
+    private volatile long nanosPerByte;
 
     private TcpProxy(int port, InetSocketAddress targetAddress) throws IOException {
         this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
@@ -75,9 +75,11 @@ private volatile long nanosPerByte;
     }
 
     /** Limits each direction of each connection. */
-public void throttle(int bytesPerSecond) { nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond; }
+    public void throttle(int bytesPerSecond) {
+        nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
+    }
 
-public void heal() {
+    public void heal() {
         enter(State.OPEN);
     }
 
@@ -126,8 +128,9 @@ public void heal() {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 awaitEndOfStall();
                 if (!to.isOutputShutdown()) {
-                    to.getOutputStream().write(buffer, 0, count); }
-LockSupport.parkNanos(count * nanosPerByte);
+                    to.getOutputStream().write(buffer, 0, count);
+                }
+                LockSupport.parkNanos(count * nanosPerByte);
             }
         } catch (IOException e) {
             // one side is gone; the other side learns of it below

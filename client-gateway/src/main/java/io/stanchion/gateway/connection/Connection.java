@@ -302,9 +302,13 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         }
     }
 
-    @Override public boolean mayArriveSlowly() { return false; }
+    @Override
+    public boolean mayArriveSlowly() {
+        return false;
+    }
 
-@Override public void failAsStale(String logged) {
+    @Override
+    public void failAsStale(String logged) {
         fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 

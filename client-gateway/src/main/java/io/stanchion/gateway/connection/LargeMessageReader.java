@@ -51,9 +51,9 @@ public final class LargeMessageReader implements LargePayloadCollector {
         void resume();
 
         /** Whether the message may take longer than that of a client. */
-boolean mayArriveSlowly();
+        boolean mayArriveSlowly();
 
-void failAsStale(String logged);
+        void failAsStale(String logged);
     }
 
     public LargeMessageReader(Source connection, GatewayContext gateway, EventLoopContext loopContext) {
@@ -123,7 +123,10 @@ void failAsStale(String logged);
         long earnedMillis = gateway.limits().transferMillis(watched.receivedBytes)
                 - gateway.limits().transferMillis(checkedBytes);
         if (earnedMillis > 0) {
-            checkProgress(watched, watched.receivedBytes, earnedMillis); } else if (connection.mayArriveSlowly()) { checkProgress(watched, watched.receivedBytes, gateway.limits().transferMillis(0)); } else {
+            checkProgress(watched, watched.receivedBytes, earnedMillis);
+        } else if (connection.mayArriveSlowly()) {
+            checkProgress(watched, watched.receivedBytes, gateway.limits().transferMillis(0));
+        } else {
             connection.failAsStale(
                     "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second, and a link must not stall");
         }

@@ -107,10 +107,13 @@ final class MqttConnection implements MqttTransport {
 
     @Override
     public MemoryCharge newCharge() {
-        return new MemoryCharge(gateway.clientMemory(), login.owner()); }
+        return new MemoryCharge(gateway.clientMemory(), login.owner());
+    }
 
-@Override public Runnable reserveLarge(int bytes, Runnable onGranted) {
-return gateway.largeMessages().reserve(login.owner(), bytes, granted -> onGranted.run())::release; }
+    @Override
+    public Runnable reserveLarge(int bytes, Runnable onGranted) {
+        return gateway.largeMessages().reserve(login.owner(), bytes, granted -> onGranted.run())::release;
+    }
 
     @Override
     public void accept(MqttSession accepted, byte[] packet) {

@@ -1,11 +1,7 @@
 package io.stanchion.gateway.connection;
 
-import static java.util.Objects.requireNonNull;
-import io.stanchion.proto.Varints;
-import io.stanchion.gateway.wire.LargePayloadCollector;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -18,8 +14,11 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.wire.IncrementalParser;
-import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.gateway.wire.LargePayloadCollector;
+import io.stanchion.proto.Varints;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the input of an MQTT client into packets, and lets Netty's codec decode each. The size of a packet is checked before its body is buffered.
@@ -32,7 +31,7 @@ final class MqttParser extends IncrementalParser<MqttParser.Sink> {
     static final int CONTROL_BYTES_MAX = 80 << 10;
 
     private static final int HEADER_BYTES_MAX = 5;
-private static final int QOS_BITS = 6;
+    private static final int QOS_BITS = 6;
     private static final int CLIENT_ID_LENGTH_MAX = 0xffff;
     private static final ByteBuf PROTOCOL = Unpooled.wrappedBuffer("\0\4MQTT\4".getBytes(UTF_8));
 
@@ -47,13 +46,13 @@ private static final int QOS_BITS = 6;
     private int payloadBytesMax;
     private int awaited = HEADER_BYTES_MAX;
     private boolean hasConnect;
-private @Nullable LargePayloadCollector largePayloads;
+    private @Nullable LargePayloadCollector largePayloads;
 
-/** The size of the fixed header of the large packet that is being read; otherwise 0. */
-private int largeHeaderBytes;
+    /** The size of the fixed header of the large packet that is being read; otherwise 0. */
+    private int largeHeaderBytes;
 
-/** A large packet that the sink has postponed. Its last byte stays in the input, so that the parser resumes with a step. */
-private @Nullable ByteBuf postponed;
+    /** A large packet that the sink has postponed. Its last byte stays in the input, so that the parser resumes with a step. */
+    private @Nullable ByteBuf postponed;
 
     /** Receives the packets in order. The first is the only CONNECT. */
     interface Sink {
@@ -69,11 +68,18 @@ private @Nullable ByteBuf postponed;
     }
 
     /** Without a collector, large packets are read like small ones. */
-void collectWith(LargePayloadCollector collector) { largePayloads = collector; }
+    void collectWith(LargePayloadCollector collector) {
+        largePayloads = collector;
+    }
 
-void limit(int payloadMax) { payloadBytesMax = payloadMax; }
+    void limit(int payloadMax) {
+        payloadBytesMax = payloadMax;
+    }
 
-void releasePostponed() { ReferenceCountUtil.release(postponed); postponed = null; }
+    void releasePostponed() {
+        ReferenceCountUtil.release(postponed);
+        postponed = null;
+    }
 
     int payloadBytesMax() {
         return payloadBytesMax;
@@ -88,7 +94,10 @@ void releasePostponed() { ReferenceCountUtil.release(postponed); postponed = nul
     protected void releaseLongLine() {}
 
     @Override
-    protected boolean step(ByteBuf in, Sink sink) { if (largeHeaderBytes > 0) { return readLarge(in, sink); }
+    protected boolean step(ByteBuf in, Sink sink) {
+        if (largeHeaderBytes > 0) {
+            return readLarge(in, sink);
+        }
         int start = in.readerIndex();
         int type = in.getUnsignedByte(start) >> 4;
         if (hasConnect == (type == MqttMessageType.CONNECT.value())) {
@@ -119,45 +128,56 @@ void releasePostponed() { ReferenceCountUtil.release(postponed); postponed = nul
         }
         awaited = headerBytes + bodyBytes;
         if (largePayloads != null && Math.min(bodyBytes, payloadBytesMax) > ChunkedBuffer.SMALL_BYTES_MAX) {
-largeHeaderBytes = headerBytes; return true;
-} else if (in.readableBytes() < awaited) {
+            largeHeaderBytes = headerBytes;
+            return true;
+        } else if (in.readableBytes() < awaited) {
             return false;
         } else if (!hasConnect
                 && !PROTOCOL.equals(in.slice(start + headerBytes, Math.min(bodyBytes, PROTOCOL.capacity())))) {
             return violation("unacceptable protocol version; use MQTT 3.1.1", CloseReason.BAD_PROTOCOL_VERSION, sink);
         }
         hasConnect = true;
-        if (!tryExecute(in.readSlice(awaited), null, sink)) { in.readerIndex(start); pause(); }
-return true; }
+        if (!tryExecute(in.readSlice(awaited), null, sink)) {
+            in.readerIndex(start);
+            pause();
+        }
+        return true;
+    }
 
-private boolean readLarge(ByteBuf in, Sink sink) {
-ByteBuf whole = postponed;
-postponed = null;
-if (whole != null) { in.skipBytes(1); } else {
-whole = requireNonNull(largePayloads).collect(in, awaited, Math.min(awaited, payloadBytesMax));
-}
-if (whole == null) { return false; }
-try {
-// The codec would copy the chunks, so it gets the packet without its payload.
-boolean hasPacketId = (whole.getByte(0) & QOS_BITS) != 0;
-int fieldBytes = Short.BYTES + whole.getUnsignedShort(largeHeaderBytes) + (hasPacketId ? Short.BYTES : 0);
-byte[] head = new byte[1 + Varints.size(fieldBytes) + fieldBytes];
-head[0] = whole.getByte(0);
-whole.getBytes(largeHeaderBytes, head, Varints.write(fieldBytes, head, 1), fieldBytes);
-int payloadStart = largeHeaderBytes + fieldBytes;
-if (tryExecute(Unpooled.wrappedBuffer(head), whole.slice(payloadStart, awaited - payloadStart), sink)) {
-largeHeaderBytes = 0;
-} else {
-postponed = whole.retain();
-in.readerIndex(in.readerIndex() - 1);
-pause();
-}
-return true;
-} finally { whole.release(); }
-}
+    private boolean readLarge(ByteBuf in, Sink sink) {
+        ByteBuf whole = postponed;
+        postponed = null;
+        if (whole != null) {
+            in.skipBytes(1);
+        } else {
+            whole = requireNonNull(largePayloads).collect(in, awaited, Math.min(awaited, payloadBytesMax));
+        }
+        if (whole == null) {
+            return false;
+        }
+        try {
+            // The codec would copy the chunks, so it gets the packet without its payload.
+            boolean hasPacketId = (whole.getByte(0) & QOS_BITS) != 0;
+            int fieldBytes = Short.BYTES + whole.getUnsignedShort(largeHeaderBytes) + (hasPacketId ? Short.BYTES : 0);
+            byte[] head = new byte[1 + Varints.size(fieldBytes) + fieldBytes];
+            head[0] = whole.getByte(0);
+            whole.getBytes(largeHeaderBytes, head, Varints.write(fieldBytes, head, 1), fieldBytes);
+            int payloadStart = largeHeaderBytes + fieldBytes;
+            if (tryExecute(Unpooled.wrappedBuffer(head), whole.slice(payloadStart, awaited - payloadStart), sink)) {
+                largeHeaderBytes = 0;
+            } else {
+                postponed = whole.retain();
+                in.readerIndex(in.readerIndex() - 1);
+                pause();
+            }
+            return true;
+        } finally {
+            whole.release();
+        }
+    }
 
-/** Returns false if the sink has postponed the packet. */
-private boolean tryExecute(ByteBuf whole, @Nullable ByteBuf largePayload, Sink sink) {
+    /** Returns false if the sink has postponed the packet. */
+    private boolean tryExecute(ByteBuf whole, @Nullable ByteBuf largePayload, Sink sink) {
         EmbeddedChannel decoder = DECODER.get();
         decoder.writeInbound(whole.retain());
         MqttMessage packet = decoder.readInbound();
@@ -173,8 +193,8 @@ private boolean tryExecute(ByteBuf whole, @Nullable ByteBuf largePayload, Sink s
                         CloseReason.PROTOCOL_VIOLATION,
                         sink);
             }
-MqttMessage complete = largePayload == null ? packet : ((MqttPublishMessage) packet).replace(largePayload);
-if (complete instanceof MqttPublishMessage publish
+            MqttMessage complete = largePayload == null ? packet : ((MqttPublishMessage) packet).replace(largePayload);
+            if (complete instanceof MqttPublishMessage publish
                     && publish.payload().readableBytes() > payloadBytesMax) {
                 return violation(
                         "maximum payload exceeded: " + publish.payload().readableBytes() + " vs " + payloadBytesMax,

@@ -1,11 +1,9 @@
 package io.stanchion.gateway.connection;
 
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttConnectPayload;
 import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
@@ -18,6 +16,7 @@ import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.SubjectMatch;
 import io.stanchion.gateway.mqtt.ApplicationMessage;
 import io.stanchion.gateway.mqtt.InboundMessages;
@@ -83,7 +82,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         this.connection = connection;
         this.gateway = gateway;
         this.client = client;
-        this.parser = parser; parser.collectWith(connection.largeInput());
+        this.parser = parser;
+        parser.collectWith(connection.largeInput());
         this.operations = operations;
         this.login = login;
         this.readThrottle = readThrottle;
@@ -318,14 +318,13 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         operations.countReceived(payloadBytes);
         int id = packet.variableHeader().packetId();
         if (match != null && client.mayPublish(match)) {
-            inbound.onPublish(
-                    ApplicationMessage.of(match.subject(), packet.payload(),
-                            qos,
-                            retain),
-                    id);
+            inbound.onPublish(ApplicationMessage.of(match.subject(), packet.payload(), qos, retain), id);
         } else {
-            inbound.onDropped(qos, id); }
-if (ChunkedBuffer.isChunked(packet.payload())) { connection.largeInput().pauseUntilDelivered(); }
+            inbound.onDropped(qos, id);
+        }
+        if (ChunkedBuffer.isChunked(packet.payload())) {
+            connection.largeInput().pauseUntilDelivered();
+        }
         return true;
     }
 
@@ -344,7 +343,9 @@ if (ChunkedBuffer.isChunked(packet.payload())) { connection.largeInput().pauseUn
     }
 
     /** Tells a client that waits for CONNACK why it is refused, and releases the session. */
-    void onClosed(CloseReason reason) { deadline.cancel(); parser.releasePostponed();
+    void onClosed(CloseReason reason) {
+        deadline.cancel();
+        parser.releasePostponed();
         MqttSession session = client.session();
         int returnCode = switch (reason) {
             case BAD_PROTOCOL_VERSION -> BAD_PROTOCOL_VERSION;

@@ -94,8 +94,8 @@ public final class OutboundBuffer {
 
     private Runnable onProgress = () -> {};
 
-/** Null for a client, which must read each batch within the write deadline. */
-private @Nullable WriteProgress slowWrites;
+    /** Null for a client, which must read each batch within the write deadline. */
+    private @Nullable WriteProgress slowWrites;
 
     /** @param drop aborts the connection of a slow consumer; may be called on any thread, and more than once */
     public OutboundBuffer(
@@ -111,12 +111,16 @@ private @Nullable WriteProgress slowWrites;
     }
 
     /** For a link: the write deadline ends the connection only if no byte has left meanwhile. This also holds for large messages. */
-public void tolerateSlowWrites() { slowWrites = new WriteProgress(socket); }
+    public void tolerateSlowWrites() {
+        slowWrites = new WriteProgress(socket);
+    }
 
-/** Whether a write of a link waits for the socket, although the network has taken bytes within this time. */
-public boolean isWritingSlowly(long millis) { return slowWrites != null && batchBytes > 0 && slowWrites.hasMoved(millis); }
+    /** Whether a write of a link waits for the socket, although the network has taken bytes within this time. */
+    public boolean isWritingSlowly(long millis) {
+        return slowWrites != null && batchBytes > 0 && slowWrites.hasMoved(millis);
+    }
 
-public void moveTo(AccountTimeShares account) {
+    public void moveTo(AccountTimeShares account) {
         deliveries.moveTo(account);
         job.moveTo(account.output());
     }
@@ -299,7 +303,10 @@ public void moveTo(AccountTimeShares account) {
 
     /** Earlier messages extend the deadline only up to the limit of pending bytes. With many subscriptions, it would otherwise be hours away. */
     private void watchLarge(int contentBytes) {
-        long queuedBytes = largeBytes.addAndGet(contentBytes); if (slowWrites != null) { return; }
+        long queuedBytes = largeBytes.addAndGet(contentBytes);
+        if (slowWrites != null) {
+            return;
+        }
         long millis = limits.transferMillis(Math.min(queuedBytes, Math.max(contentBytes, pendingMaxBytes)));
         long end = takenLargeBytes + queuedBytes;
         Runnable check = () -> {
@@ -508,13 +515,16 @@ public void moveTo(AccountTimeShares account) {
         if (deadlineArmed) {
             return;
         }
-        deadlineArmed = true; if (slowWrites != null) { slowWrites.mark(); }
+        deadlineArmed = true;
+        if (slowWrites != null) {
+            slowWrites.mark();
+        }
         long number = batchNumber;
         var unused = loopContext.loop().schedule(() -> onDeadline(number), writeDeadlineMillis, TimeUnit.MILLISECONDS);
     }
 
     private void onDeadline(long number) {
-boolean hasMoved = isWritingSlowly(writeDeadlineMillis);
+        boolean hasMoved = isWritingSlowly(writeDeadlineMillis);
         deadlineArmed = false;
         if (batchBytes == 0 || disposed) {
             return;

@@ -45,13 +45,13 @@ public final class PingTimer {
 
         void sendPing();
 
-/** Whether bytes have moved during the last interval, so that a PING or its PONG may be waiting behind them. */
-boolean isTransferring();
+        /** Whether bytes have moved during the last interval, so that a PING or its PONG may be waiting behind them. */
+        boolean isTransferring();
 
-/** The other side is active, so the timer sends no PING. */
-void onPingSkipped();
+        /** The other side is active, so the timer sends no PING. */
+        void onPingSkipped();
 
-/** Ends the connection. */
+        /** Ends the connection. */
         void onStale();
     }
 
@@ -79,11 +79,16 @@ void onPingSkipped();
 
         @Override
         public void sendPing() {
-            writer.write(NatsLineEncoder.ping()); }
+            writer.write(NatsLineEncoder.ping());
+        }
 
-@Override public boolean isTransferring() { return false; }
+        @Override
+        public boolean isTransferring() {
+            return false;
+        }
 
-@Override public void onPingSkipped() {}
+        @Override
+        public void onPingSkipped() {}
 
         @Override
         public void onStale() {
@@ -184,7 +189,10 @@ void onPingSkipped();
                 target.onStale();
                 return;
             }
-            ping(now); } else if (active) { target.onPingSkipped(); }
+            ping(now);
+        } else if (active) {
+            target.onPingSkipped();
+        }
         schedule(intervalMillis());
     }
 

@@ -33,7 +33,6 @@ public final class MqttLinkSubjects {
     }
 
     public static boolean isFromThisCluster(Message message) {
-        PublishingClient sender = message.sender();
-        return sender != null && sender.login().equals(SENDER.login());
+        return SENDER.equals(message.sender());
     }
 }

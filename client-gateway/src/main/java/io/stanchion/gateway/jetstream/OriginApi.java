@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
@@ -95,15 +96,23 @@ final class OriginApi {
             config.setFilterSubject(filters.get(0));
         }
         byte[] body = ApiJson.writeRequest(new CreateRequest(source.getName(), ConsumerConfigJson.of(config.build())));
-        return send(createSubject(config.getName()), List.of(reply, Subject.of(config.getDeliverSubject())), identityHeader(identity), body); }
+        return send(
+                createSubject(config.getName()),
+                List.of(reply, Subject.of(config.getDeliverSubject())),
+                identityHeader(identity),
+                body);
+    }
 
-private boolean hasFilter() { return !source.getFilterSubject().isEmpty() || source.getSubjectTransformsCount() > 0; }
+    private boolean hasFilter() {
+        return !source.getFilterSubject().isEmpty() || source.getSubjectTransformsCount() > 0;
+    }
 
-private String createSubject(String consumer) {
-List<String> filters = StreamSources.filtersOf(source);
-boolean namesFilter = hasFilter() && filters.size() == 1 && JetStreamFieldRules.bytes(filters.get(0)) <= FILTER_BYTES_MAX;
-return subjectOf("CREATE") + (namesFilter ? "." + consumer + "." + filters.get(0) : "");
-}
+    private String createSubject(String consumer) {
+        List<String> filters = StreamSources.filtersOf(source);
+        boolean namesFilter =
+                hasFilter() && filters.size() == 1 && JetStreamFieldRules.bytes(filters.get(0)) <= FILTER_BYTES_MAX;
+        return subjectOf("CREATE") + (namesFilter ? "." + consumer + "." + filters.get(0) : "");
+    }
 
     /** Moves a durable back to its ack floor. Returns false if nobody listens. */
     boolean tryReset(String consumer, String identity, Subject reply) {
@@ -111,12 +120,12 @@ return subjectOf("CREATE") + (namesFilter ? "." + consumer + "." + filters.get(0
     }
 
     /** Sends a request that the origin refuses. It has the subject of the real request, because imports and permissions may allow no other. */
-boolean tryProbe(String consumer, Subject reply) {
-String subject = source.hasConsumer() ? subjectOf("RESET") + "." + consumer : createSubject(consumer);
-return send(subject, List.of(reply), ByteString.EMPTY, (source.hasConsumer() ? "[]" : "{}").getBytes(UTF_8));
-}
+    boolean tryProbe(String consumer, Subject reply) {
+        String subject = source.hasConsumer() ? subjectOf("RESET") + "." + consumer : createSubject(consumer);
+        return send(subject, List.of(reply), ByteString.EMPTY, (source.hasConsumer() ? "[]" : "{}").getBytes(UTF_8));
+    }
 
-void delete(String consumer) {
+    void delete(String consumer) {
         send(subjectOf("DELETE") + "." + consumer, List.of(newReplySubject()), ByteString.EMPTY, new byte[0]);
     }
 

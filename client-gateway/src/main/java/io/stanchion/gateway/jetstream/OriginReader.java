@@ -1,6 +1,5 @@
 package io.stanchion.gateway.jetstream;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -17,6 +16,7 @@ import io.stanchion.proto.stream.CopyPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +38,15 @@ public final class OriginReader {
     private static final int TIMEOUT_DOUBLINGS_MAX = 3;
 
     /** After this many probes without an answer, the stream reports an error. */
-private static final int UNREPORTED_PROBES_MAX = 2;
+    private static final int UNREPORTED_PROBES_MAX = 2;
 
-/** Ten minutes. */
-private static final int PROBES_MAX = 120;
+    /** Ten minutes. */
+    private static final int PROBES_MAX = 120;
 
-private static final String SILENT = "no messages or heartbeats from the origin; check the link, and the import and the permissions of the deliver subject";
+    private static final String SILENT =
+            "no messages or heartbeats from the origin; check the link, and the import and the permissions of the deliver subject";
 
-private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** A stream that refuses messages may do so for days, and must leave the memory to others. */
@@ -83,7 +84,7 @@ private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private long retryNanos;
     private long connectedNanos;
     private int timeouts;
-private @Nullable Probe probe;
+    private @Nullable Probe probe;
     private String answered = "";
     private int unheardAnswers;
 
@@ -95,15 +96,20 @@ private @Nullable Probe probe;
     public record Context(Account account, boolean isMirror, Supplier<MemoryCharge> newCharge, Runnable onChanged) {}
 
     /** The probes of one period of silence. */
-private final class Probe {
-final Subject reply = OriginApi.newReplySubject();
-final AtomicBoolean isAnswered = new AtomicBoolean();
-final SubscriptionHandle interest = context.account.router().subscribe(reply, null, SubscriptionScope.CLUSTER, answer -> {
-isAnswered.set(true); context.onChanged.run(); return true; });
-int sent;
-}
+    private final class Probe {
+        final Subject reply = OriginApi.newReplySubject();
+        final AtomicBoolean isAnswered = new AtomicBoolean();
+        final SubscriptionHandle interest = context.account
+                .subscriptions()
+                .subscribe(reply, SubscriptionScope.CLUSTER, answer -> {
+                    isAnswered.set(true);
+                    context.onChanged.run();
+                    return true;
+                });
+        int sent;
+    }
 
-/** @param stableName of the consumer, the same for each leader */
+    /** @param stableName of the consumer, the same for each leader */
     public OriginReader(Context context, StreamSource source, String stableName, long nowNanos) {
         this.context = context;
         this.source = source;
@@ -174,21 +180,33 @@ int sent;
     }
 
     /** To be read before the session is, which gets all that precedes the answer. */
-private boolean isProbeAnswered() { return probe != null && probe.isAnswered.get(); }
+    private boolean isProbeAnswered() {
+        return probe != null && probe.isAnswered.get();
+    }
 
-/** Sends a probe if one is due. Returns false if no answer can be expected. */
-private boolean tryProbe(long nowNanos) {
-if (nowNanos - dueNanos < 0) { return true; }
-Probe open = probe == null ? new Probe() : probe;
-probe = open;
-dueNanos = nowNanos + TIMEOUT_NANOS;
-if (++open.sent > UNREPORTED_PROBES_MAX || consumer.isEmpty()) { error = consumer.isEmpty() ? noResponse() : failure(SILENT); }
-return open.sent <= PROBES_MAX && api.tryProbe(stableName, open.reply);
-}
+    /** Sends a probe if one is due. Returns false if no answer can be expected. */
+    private boolean tryProbe(long nowNanos) {
+        if (nowNanos - dueNanos < 0) {
+            return true;
+        }
+        Probe open = probe == null ? new Probe() : probe;
+        probe = open;
+        dueNanos = nowNanos + TIMEOUT_NANOS;
+        if (++open.sent > UNREPORTED_PROBES_MAX || consumer.isEmpty()) {
+            error = consumer.isEmpty() ? noResponse() : failure(SILENT);
+        }
+        return open.sent <= PROBES_MAX && api.tryProbe(stableName, open.reply);
+    }
 
-private void endProbe() { if (probe != null) { probe.interest.close(); probe = null; } }
+    private void endProbe() {
+        if (probe != null) {
+            probe.interest.close();
+            probe = null;
+        }
+    }
 
-private void extendTimeout(long nowNanos) { endProbe();
+    private void extendTimeout(long nowNanos) {
+        endProbe();
         dueNanos = nowNanos
                 + (TIMEOUT_NANOS
                         << (consumer.isEmpty() ? Math.min(1, timeouts) : Math.min(TIMEOUT_DOUBLINGS_MAX, timeouts)));
@@ -220,7 +238,7 @@ private void extendTimeout(long nowNanos) { endProbe();
 
     private void awaitResponse(OriginSession open, long nowNanos) {
         boolean isOvertaken = isProbeAnswered();
-OriginSession.Reply reply = open.takeReply();
+        OriginSession.Reply reply = open.takeReply();
         if (reply == null ? (isOvertaken || !tryProbe(nowNanos)) : reply.json().isEmpty()) {
             timeouts += reply == null ? 1 : 0;
             retry(open.problem().isEmpty() ? unreachable() : failure(open.problem()), nowNanos);
@@ -283,7 +301,7 @@ OriginSession.Reply reply = open.takeReply();
         }
         lag = open.lag();
         boolean isOvertaken = isProbeAnswered();
-if (open.takeHeard()) {
+        if (open.takeHeard()) {
             heardNanos = nowNanos;
             timeouts = open.isCaughtUp() ? 0 : timeouts;
             retryNanos = nowNanos - connectedNanos > RETRY_NANOS_MAX ? 0 : retryNanos;
@@ -314,10 +332,11 @@ if (open.takeHeard()) {
 
     private ApiError unreachable() {
         isLegacy = false; // the origin may return with another version
-        return noResponse(); }
+        return noResponse();
+    }
 
-private ApiError noResponse() {
-return failure("no response to " + api.subjectOf(source.hasConsumer() ? "RESET" : "CREATE")
+    private ApiError noResponse() {
+        return failure("no response to " + api.subjectOf(source.hasConsumer() ? "RESET" : "CREATE")
                 + "; check the link or the import, and that the stream exists");
     }
 
@@ -371,7 +390,8 @@ return failure("no response to " + api.subjectOf(source.hasConsumer() ? "RESET" 
         }
     }
 
-    private void unsubscribe() { endProbe();
+    private void unsubscribe() {
+        endProbe();
         subscriptions.forEach(SubscriptionHandle::close);
         subscriptions.clear();
     }

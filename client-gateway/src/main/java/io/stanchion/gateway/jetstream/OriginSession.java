@@ -224,9 +224,11 @@ final class OriginSession implements Subscriber {
         return !messages.isEmpty() && messages.getLast().getSequence() > copied;
     }
 
-    synchronized boolean isCaughtUp() { return pending == 0; }
+    synchronized boolean isCaughtUp() {
+        return pending == 0;
+    }
 
-synchronized long lag() {
+    synchronized long lag() {
         return pending + messages.size();
     }
 

@@ -87,9 +87,13 @@ final class LargeLinkMessageReader implements LargePayloadCollector, LargeMessag
         return link.memory().owner();
     }
 
-    @Override public boolean mayArriveSlowly() { return link.input().hasReadWithin(2 * waitMaxMillis); }
+    @Override
+    public boolean mayArriveSlowly() {
+        return link.input().hasReadWithin(2 * waitMaxMillis);
+    }
 
-@Override public void failAsStale(String logged) {
+    @Override
+    public void failAsStale(String logged) {
         link.fail(logged, "Stale Connection", CloseReason.STALE_CONNECTION);
     }
 

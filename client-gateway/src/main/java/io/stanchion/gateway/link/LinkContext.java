@@ -1,7 +1,5 @@
 package io.stanchion.gateway.link;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.netty.channel.EventLoop;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairExecutor;
@@ -27,12 +25,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What all links of one node share. They use the event loops and the limits of its clients. Thread-safe. */
 public final class LinkContext {
     private static final Logger log = LoggerFactory.getLogger(LinkContext.class);
 
-private static final int LOOKUP_THREADS_MAX = 4;
+    private static final int LOOKUP_THREADS_MAX = 4;
 
     private final NatsServer server;
     private final NodeMetadata facts;
@@ -48,11 +48,14 @@ private static final int LOOKUP_THREADS_MAX = 4;
             new FairExecutor(Threads.numberedDaemons("link-dns"), ConcurrencyLimits.of(LOOKUP_THREADS_MAX));
 
     /** Null until the name of another member replaces that of this node. Changed under the lock of this object. */
-private volatile @Nullable ClusterName adoptedName;
+    private volatile @Nullable ClusterName adoptedName;
 
-/** The two names may come from the replicated log, so nobody asks for them before {@link LinkService#open}. */
+    /** The two names may come from the replicated log, so nobody asks for them before {@link LinkService#open}. */
     public LinkContext(
-            NatsServer server, NodeMetadata facts, Supplier<ClusterName> clusterName, Supplier<String> clusterIdentity) {
+            NatsServer server,
+            NodeMetadata facts,
+            Supplier<ClusterName> clusterName,
+            Supplier<String> clusterIdentity) {
         this.server = server;
         this.facts = facts;
         MemoryPlan plan = server.accounts().memoryPlan();
@@ -100,27 +103,35 @@ private volatile @Nullable ClusterName adoptedName;
 
     /** The name that all nodes of this cluster give to other servers. */
     public String clusterName() {
-        return presentName().text(); }
+        return presentName().text();
+    }
 
-public ClusterName presentName() { ClusterName adopted = adoptedName; return adopted == null ? clusterName.get() : adopted; }
+    public ClusterName presentName() {
+        ClusterName adopted = adoptedName;
+        return adopted == null ? clusterName.get() : adopted;
+    }
 
-/** The {@link #clusterName} at the start of this node. */
-public String initialClusterName() { return clusterName.get().text(); }
+    /** The {@link #clusterName} at the start of this node. */
+    public String initialClusterName() {
+        return clusterName.get().text();
+    }
 
-/** Takes the cluster name of the server behind a route, if it has precedence. A hub learns a name only from CONNECT, so its link is dialled again. */
-public boolean tryAdopt(ClusterName other) {
-ClusterName former;
-synchronized (this) {
-former = presentName();
-if (!former.yieldsTo(other)) { return false; }
-adoptedName = other;
-}
-if (!former.text().equals(other.text())) {
-log.info("Cluster name updated to {}", other.text());
-links.closeLinksToHubs(CloseReason.WRONG_CLUSTER);
-}
-return true;
-}
+    /** Takes the cluster name of the server behind a route, if it has precedence. A hub learns a name only from CONNECT, so its link is dialled again. */
+    public boolean tryAdopt(ClusterName other) {
+        ClusterName former;
+        synchronized (this) {
+            former = presentName();
+            if (!former.yieldsTo(other)) {
+                return false;
+            }
+            adoptedName = other;
+        }
+        if (!former.text().equals(other.text())) {
+            log.info("Cluster name updated to {}", other.text());
+            links.closeLinksToHubs(CloseReason.WRONG_CLUSTER);
+        }
+        return true;
+    }
 
     /** A random text that all nodes of this cluster share, and no other cluster. */
     public String clusterIdentity() {

@@ -146,6 +146,13 @@ public final class LinkDirectory {
         links.forEach(link -> link.close(reason));
     }
 
-    void closeLinksToHubs(CloseReason reason) { List<Link> links; synchronized (this) { links = List.copyOf(open); }
-links.stream().filter(link -> link.protocol() == LinkProtocol.LEAF && link.isDialled()).forEach(link -> link.close(reason)); }
+    void closeLinksToHubs(CloseReason reason) {
+        List<Link> links;
+        synchronized (this) {
+            links = List.copyOf(open);
+        }
+        links.stream()
+                .filter(link -> link.protocol() == LinkProtocol.LEAF && link.isDialled())
+                .forEach(link -> link.close(reason));
+    }
 }

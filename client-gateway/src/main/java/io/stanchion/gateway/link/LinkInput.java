@@ -1,6 +1,5 @@
 package io.stanchion.gateway.link;
 
-import java.util.concurrent.TimeUnit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.stanchion.gateway.connection.ConnectionLimits;
@@ -23,6 +22,7 @@ import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.limit.Limit;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ final class LinkInput implements LinkSink {
     private boolean hasReadInfo;
     private boolean hasNewTraffic;
     private boolean hasEnded;
-private long lastReadNanos;
+    private long lastReadNanos;
 
     /** Whether the last read has filled its buffer. The socket then has more input, which waits for the event loop and not for the network. */
     private boolean wasReadFull;
@@ -183,9 +183,12 @@ private long lastReadNanos;
     }
 
     /** Also counts the bytes of an incomplete message, TLS record or WebSocket frame. */
-boolean hasReadWithin(long millis) { return gateway.nanoTime() - lastReadNanos < TimeUnit.MILLISECONDS.toNanos(millis); }
+    boolean hasReadWithin(long millis) {
+        return gateway.nanoTime() - lastReadNanos < TimeUnit.MILLISECONDS.toNanos(millis);
+    }
 
-void onReadComplete() { lastReadNanos = gateway.nanoTime();
+    void onReadComplete() {
+        lastReadNanos = gateway.nanoTime();
         incompleteBytes.set((long) parser.bufferBytes()
                 + link.tls().bufferBytes()
                 + link.webSocket().bufferBytes());

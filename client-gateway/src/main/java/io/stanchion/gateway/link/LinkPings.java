@@ -17,7 +17,7 @@ final class LinkPings implements PingTimer.Target {
     /** The heap that is charged for a PING without a PONG, with the work that waits for it. */
     private static final int UNANSWERED_BYTES = 512;
 
-private static final int UNANSWERED_KEEPALIVES_MAX = 1024;
+    private static final int UNANSWERED_KEEPALIVES_MAX = 1024;
 
     private final Link link;
     private final GatewayContext gateway;
@@ -117,14 +117,22 @@ private static final int UNANSWERED_KEEPALIVES_MAX = 1024;
 
     @Override
     public void sendPing() {
-        pingNow(timer::onPong); }
+        pingNow(timer::onPong);
+    }
 
-@Override public boolean isTransferring() {
-return link.input().hasReadWithin(pingIntervalMillis()) || link.output().buffer().isWritingSlowly(pingIntervalMillis());
-}
+    @Override
+    public boolean isTransferring() {
+        return link.input().hasReadWithin(pingIntervalMillis())
+                || link.output().buffer().isWritingSlowly(pingIntervalMillis());
+    }
 
-/** On a slow link, the PINGs of the other server wait behind its messages. So it needs another sign that this node is alive. */
-@Override public void onPingSkipped() { if (unanswered.size() < UNANSWERED_KEEPALIVES_MAX) { pingNow(() -> {}); } }
+    /** On a slow link, the PINGs of the other server wait behind its messages. So it needs another sign that this node is alive. */
+    @Override
+    public void onPingSkipped() {
+        if (unanswered.size() < UNANSWERED_KEEPALIVES_MAX) {
+            pingNow(() -> {});
+        }
+    }
 
     @Override
     public void onStale() {

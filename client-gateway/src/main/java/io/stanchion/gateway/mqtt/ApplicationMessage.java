@@ -1,23 +1,28 @@
 package io.stanchion.gateway.mqtt;
 
-import io.stanchion.gateway.core.Message;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.ByteBufUtil;
-import org.jspecify.annotations.Nullable;
-import io.netty.buffer.ByteBuf;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.StoredMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message of an MQTT client, with its topic as a subject.
  *
  * @param largePayload a borrowed slice of a {@link ChunkedBuffer}, in place of the payload; null for other messages
  */
-public record ApplicationMessage(Subject subject, ByteString payload, int qos, boolean retain, @Nullable ByteBuf largePayload) {
+public record ApplicationMessage(
+        Subject subject,
+        ByteString payload,
+        int qos,
+        boolean retain,
+        @Nullable ByteBuf largePayload) {
     /** As in nats-server, this header tells NATS subscribers the QoS. */
     static final String HEADER_START = "NATS/1.0\r\nNmqtt-Pub:";
 
@@ -30,37 +35,43 @@ public record ApplicationMessage(Subject subject, ByteString payload, int qos, b
     private static final int OVERHEAD_BYTES = 256;
 
     public ApplicationMessage(Subject subject, ByteString payload, int qos, boolean retain) {
-this(subject, payload, qos, retain, null);
-}
+        this(subject, payload, qos, retain, null);
+    }
 
-/** Copies the payload, unless it is large. */
-public static ApplicationMessage of(Subject subject, ByteBuf payload, int qos, boolean retain) {
-return payload.readableBytes() > ChunkedBuffer.SMALL_BYTES_MAX && ChunkedBuffer.isChunked(payload)
-? new ApplicationMessage(subject, ByteString.EMPTY, qos, retain, payload)
-: new ApplicationMessage(subject, UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(payload)), qos, retain);
-}
+    /** Copies the payload, unless it is large. */
+    public static ApplicationMessage of(Subject subject, ByteBuf payload, int qos, boolean retain) {
+        return payload.readableBytes() > ChunkedBuffer.SMALL_BYTES_MAX && ChunkedBuffer.isChunked(payload)
+                ? new ApplicationMessage(subject, ByteString.EMPTY, qos, retain, payload)
+                : new ApplicationMessage(
+                        subject, UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(payload)), qos, retain);
+    }
 
-static ByteBuf payloadOf(Message message) {
-ByteBuf content = message.content();
-return content.slice(content.readerIndex() + message.headerBytes(), content.readableBytes() - message.headerBytes());
-}
+    static ByteBuf payloadOf(Message message) {
+        ByteBuf content = message.content();
+        return content.slice(
+                content.readerIndex() + message.headerBytes(), content.readableBytes() - message.headerBytes());
+    }
 
-int payloadBytes() {
-return largePayload == null ? payload.size() : largePayload.readableBytes();
-}
+    int payloadBytes() {
+        return largePayload == null ? payload.size() : largePayload.readableBytes();
+    }
 
-/** Keeps a large payload readable until the result has run. */
-Runnable keep() {
-return largePayload == null ? () -> {} : largePayload.retain()::release;
-}
+    /** Keeps a large payload readable until the result has run. */
+    Runnable keep() {
+        return largePayload == null ? () -> {} : largePayload.retain()::release;
+    }
 
-/** The head and the payload, which the caller releases. A small message gets a network buffer: slow subscribers are disconnected for that memory. */
-ByteBuf newContent(byte[] head) {
-return largePayload != null ? ChunkedBuffer.join(head, largePayload)
-: PooledByteBufAllocator.DEFAULT.directBuffer(head.length + payload.size()).writeBytes(head).writeBytes(payload.asReadOnlyByteBuffer());
-}
+    /** The head and the payload, which the caller releases. A small message gets a network buffer: slow subscribers are disconnected for that memory. */
+    ByteBuf newContent(byte[] head) {
+        return largePayload != null
+                ? ChunkedBuffer.join(head, largePayload)
+                : PooledByteBufAllocator.DEFAULT
+                        .directBuffer(head.length + payload.size())
+                        .writeBytes(head)
+                        .writeBytes(payload.asReadOnlyByteBuffer());
+    }
 
-/** The filter for the stored messages of a subscription. */
+    /** The filter for the stored messages of a subscription. */
     static String storedPattern(Subject pattern) {
         return PREFIX + pattern + (Topics.endsWithRest(pattern) ? "" : SUFFIX);
     }

@@ -1,8 +1,6 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
@@ -199,14 +197,19 @@ final class ConsumerReader {
         if (state != State.READING || ack == null || !JetStreamDelivery.isAckSubject(ack)) {
             return;
         }
-        ApplicationMessage head = ApplicationMessage.ofStored(stored.subject().array(), stored.headers().toByteString(), ByteString.EMPTY);
-ApplicationMessage message = ApplicationMessage.of(head.subject(), ApplicationMessage.payloadOf(stored), head.qos(), false);
+        ApplicationMessage head = ApplicationMessage.ofStored(
+                stored.subject().array(), stored.headers().toByteString(), ByteString.EMPTY);
+        ApplicationMessage message =
+                ApplicationMessage.of(head.subject(), ApplicationMessage.payloadOf(stored), head.qos(), false);
         int bytes = message.heapBytes() + ack.heapBytes();
         if (context.tryBuffer(bytes)) {
-Runnable release = message.largePayload() == null ? () -> {} : context.hold(message.keep());
+            Runnable release = message.largePayload() == null ? () -> {} : context.hold(message.keep());
             context.execute(() -> {
                 checkOrder(message, ack);
-                outbound.afterOutput(() -> { context.unbuffer(bytes); release.run(); });
+                outbound.afterOutput(() -> {
+                    context.unbuffer(bytes);
+                    release.run();
+                });
             });
         } else if (!hasOverflowed.getAndSet(true)) {
             context.execute(() -> {
@@ -279,9 +282,11 @@ Runnable release = message.largePayload() == null ? () -> {} : context.hold(mess
         seen = Math.max(seen, sequence);
     }
 
-    private static int windowBytes(ApplicationMessage message) { return Math.max(message.heapBytes(), message.payloadBytes()); }
+    private static int windowBytes(ApplicationMessage message) {
+        return Math.max(message.heapBytes(), message.payloadBytes());
+    }
 
-private void onSent(long sequence, int bytes) {
+    private void onSent(long sequence, int bytes) {
         position = sequence;
         restartMillis = 1;
         if (window < context.options.ackPendingMax()) {

@@ -74,36 +74,42 @@ public final class InboundMessages {
                 return;
             }
             // A client repeats its messages in order. So if the commit fails, the repeat gets the same ID.
-String messageId = sessionId + "." + (receivedTotal + 1) + "." + packetId + "."
-+ (message.largePayload() == null ? message.payload().hashCode() : message.payloadBytes());
-route(message, messageId);
-if (message.largePayload() == null) {
-remember(packetId);
-stored = writer.commitWith(message);
-} else {
-stored = storeLarge(message, messageId, packetId);
-}
+            String messageId = sessionId + "." + (receivedTotal + 1) + "." + packetId + "."
+                    + (message.largePayload() == null ? message.payload().hashCode() : message.payloadBytes());
+            route(message, messageId);
+            if (message.largePayload() == null) {
+                remember(packetId);
+                stored = writer.commitWith(message);
+            } else {
+                stored = storeLarge(message, messageId, packetId);
+            }
         }
         answer(
                 message.retain() ? CompletableFuture.allOf(stored, context.store.retain(message)) : stored,
                 ackOf(message.qos(), packetId));
     }
 
-    private void remember(int packetId) { received.add(packetId); receivedTotal++; }
+    private void remember(int packetId) {
+        received.add(packetId);
+        receivedTotal++;
+    }
 
-/** A large message does not fit into an atomic batch, so its packet ID follows it. The connection is paused while the message is kept. */
-private CompletableFuture<?> storeLarge(ApplicationMessage message, String messageId, int packetId) {
-Runnable release = message.keep();
-return writer.commitIfPersistent()
-.thenCompose(earlier -> context.store.store(message, messageId))
-.thenComposeAsync(done -> {
-remember(packetId);
-return CompletableFuture.allOf(context.isClosed() ? OrderedActions.NOW : writer.commitIfPersistent());
-}, context.client::execute)
-.whenComplete((done, failure) -> release.run());
-}
+    /** A large message does not fit into an atomic batch, so its packet ID follows it. The connection is paused while the message is kept. */
+    private CompletableFuture<?> storeLarge(ApplicationMessage message, String messageId, int packetId) {
+        Runnable release = message.keep();
+        return writer.commitIfPersistent()
+                .thenCompose(earlier -> context.store.store(message, messageId))
+                .thenComposeAsync(
+                        done -> {
+                            remember(packetId);
+                            return CompletableFuture.allOf(
+                                    context.isClosed() ? OrderedActions.NOW : writer.commitIfPersistent());
+                        },
+                        context.client::execute)
+                .whenComplete((done, failure) -> release.run());
+    }
 
-/** As in nats-server, a message that permissions or a mapping drop is acknowledged. Otherwise the client would repeat it forever. */
+    /** As in nats-server, a message that permissions or a mapping drop is acknowledged. Otherwise the client would repeat it forever. */
     public void onDropped(int qos, int packetId) {
         answer(OrderedActions.NOW, ackOf(qos, packetId));
     }

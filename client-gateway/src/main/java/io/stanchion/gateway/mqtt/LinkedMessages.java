@@ -1,14 +1,14 @@
 package io.stanchion.gateway.mqtt;
 
-import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.HeaderBlock;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -59,11 +59,13 @@ final class LinkedMessages implements Subscriber {
             warn("its subject or its headers are invalid");
             return false;
         }
-        ApplicationMessage message = ApplicationMessage.of(subject, ApplicationMessage.payloadOf(copy), qos, isRetained);
+        ApplicationMessage message =
+                ApplicationMessage.of(subject, ApplicationMessage.payloadOf(copy), qos, isRetained);
         MqttStore store = service.newStore(streams, link);
         int bytes = message.heapBytes() + LinkRequestAdmission.REQUEST_BYTES;
         CompletableFuture<?> stored = OrderedActions.NOW;
-        if (LinkRequestAdmission.admit(link, bytes, streams.log(), streams.router().limitCounters())) {
+        if (LinkRequestAdmission.admit(
+                link, bytes, streams.log(), streams.router().limitCounters())) {
             stored = isRetained ? retain(store, message) : store.store(message, messageId);
         } else {
             warn("the queue of the log is full");

@@ -1,14 +1,14 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.HashMap;
-import java.util.List;
-import io.stanchion.gateway.core.SubscriptionHandle;
-import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.service.StreamAccess;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,10 +27,10 @@ public final class MqttService {
     private final Map<String, SessionReaper> reapers = new ConcurrentHashMap<>();
     private final AtomicInteger releasing = new AtomicInteger();
 
-/** Guarded by this object. */
-private final Map<LinkedSubjects, SubscriptionHandle> linkInterests = new HashMap<>();
+    /** Guarded by this object. */
+    private final Map<LinkedSubjects, SubscriptionHandle> linkInterests = new HashMap<>();
 
-private record LinkedSubjects(String account, Subject prefix) {}
+    private record LinkedSubjects(String account, Subject prefix) {}
 
     /** What MQTT needs to know of the cluster. Called on any thread; must not block. */
     public interface Cluster {
@@ -59,35 +59,41 @@ private record LinkedSubjects(String account, Subject prefix) {}
         return streams == null
                 ? null
                 : new SessionClaim(
-                        this,
-                        new SessionContext(
-                                client, newStore(streams, client.publisher()), options),
-                        request);
+                        this, new SessionContext(client, newStore(streams, client.publisher()), options), request);
     }
 
     MqttStore newStore(StreamAccess streams, PublishingClient client) {
-return new MqttStore(streams, reserve, cluster.name(), client);
-}
+        return new MqttStore(streams, reserve, cluster.name(), client);
+    }
 
-/**
- * Asks linked servers for the messages that the account stores. To be called when its JetStream or its streams have changed.
- *
- * @param options null if this node has no port for MQTT
- */
-public synchronized void updateLinkInterest(String account, @Nullable MqttOptions options) {
-StreamAccess streams = cluster.streamsOf(account);
-for (Subject prefix : List.of(MqttLinkSubjects.RETAINED, MqttLinkSubjects.MESSAGES)) {
-LinkedSubjects key = new LinkedSubjects(account, prefix);
-if (streams != null && (streams.hasStream(MqttStore.SESSIONS) || (options != null && prefix.equals(MqttLinkSubjects.RETAINED)))) {
-linkInterests.computeIfAbsent(key, added -> streams.router().subscribe(Subject.of(prefix + ">"), null, SubscriptionScope.NODE,
-new LinkedMessages(this, streams, options == null ? MqttOptions.DEFAULTS : options)));
-} else if (linkInterests.containsKey(key)) {
-linkInterests.remove(key).close();
-}
-}
-}
+    /**
+     * Asks linked servers for the messages that the account stores. To be called when its JetStream or its streams have changed.
+     *
+     * @param options null if this node has no port for MQTT
+     */
+    public synchronized void updateLinkInterest(String account, @Nullable MqttOptions options) {
+        StreamAccess streams = cluster.streamsOf(account);
+        for (Subject prefix : List.of(MqttLinkSubjects.RETAINED, MqttLinkSubjects.MESSAGES)) {
+            LinkedSubjects key = new LinkedSubjects(account, prefix);
+            if (streams != null
+                    && (streams.hasStream(MqttStore.SESSIONS)
+                            || (options != null && prefix.equals(MqttLinkSubjects.RETAINED)))) {
+                linkInterests.computeIfAbsent(
+                        key,
+                        added -> streams.router()
+                                .subscribe(
+                                        Subject.of(prefix + ">"),
+                                        null,
+                                        SubscriptionScope.NODE,
+                                        new LinkedMessages(
+                                                this, streams, options == null ? MqttOptions.DEFAULTS : options)));
+            } else if (linkInterests.containsKey(key)) {
+                linkInterests.remove(key).close();
+            }
+        }
+    }
 
-/** Creates the streams for the first client of an account on this node. */
+    /** Creates the streams for the first client of an account on this node. */
     CompletableFuture<?> prepare(MqttStore store, MqttOptions options) {
         return prepared.computeIfAbsent(
                 store.account(),
@@ -123,8 +129,7 @@ linkInterests.remove(key).close();
     public void watch(String account) {
         StreamAccess streams = reapers.containsKey(account) ? null : watchable(account);
         if (streams != null) {
-            SessionReaper reaper = new SessionReaper(
-                    newStore(streams, PublishingClient.remote("")), timers);
+            SessionReaper reaper = new SessionReaper(newStore(streams, PublishingClient.remote("")), timers);
             if (reapers.putIfAbsent(account, reaper) == null) {
                 scan(account, reaper);
             }

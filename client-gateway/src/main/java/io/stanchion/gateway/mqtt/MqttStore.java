@@ -1,11 +1,10 @@
 package io.stanchion.gateway.mqtt;
 
-import java.time.Duration;
-import io.stanchion.gateway.core.LinkAsSender;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -41,6 +40,7 @@ import io.stanchion.proto.mqtt.WillRecord;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,16 +67,16 @@ final class MqttStore {
     private static final String KEEPER = "keep_sessions";
 
     /** For the QoS 2 messages that are not stored together with their packet ID: large ones, and those of linked servers. */
-private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
+    private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
-private static final int PAGE_MESSAGES = 256;
+    private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 128 << 10;
 
     private final StreamAccess streams;
     private final StorageReserve reserve;
     private final PublishingClient client;
     private final String publisher;
-private final long linkEpoch;
+    private final long linkEpoch;
     private final StreamWrite.Target sessions;
     private final StreamWrite.Target retained;
     private final RoutedCopies copies;
@@ -94,7 +94,7 @@ private final long linkEpoch;
         this.sessions = new StreamWrite.Target(streams.account(), SESSIONS);
         this.retained = new StreamWrite.Target(streams.account(), RETAINED);
         this.copies = new RoutedCopies(streams.router(), cluster, streams.account());
-this.linkEpoch = client instanceof LinkAsSender link ? link.epoch() : 0;
+        this.linkEpoch = client instanceof LinkAsSender link ? link.epoch() : 0;
     }
 
     String account() {
@@ -140,7 +140,8 @@ this.linkEpoch = client instanceof LinkAsSender link ? link.epoch() : 0;
                                 .setDescription("MQTT sessions and their messages")
                                 .setRetention(StreamConfig.Retention.INTEREST)
                                 .setDiscard(StreamConfig.Discard.NEW)
-                                .setDuplicateWindowNanos(DUPLICATE_WINDOW.toNanos()).setAllowAtomic(true)
+                                .setDuplicateWindowNanos(DUPLICATE_WINDOW.toNanos())
+                                .setAllowAtomic(true)
                                 .setAllowRollup(true)),
                 putConsumer(KEEPER, keeper, PrivateSubscriber.CONNECTIONS, PutConsumerProto.Action.CREATE_OR_UPDATE));
     }
@@ -155,19 +156,21 @@ this.linkEpoch = client instanceof LinkAsSender link ? link.epoch() : 0;
     // Messages
 
     CompletableFuture<?> store(ApplicationMessage message) {
-        return store(message, ""); }
+        return store(message, "");
+    }
 
-CompletableFuture<?> store(ApplicationMessage message, String messageId) { return write(sessions, message, messageId); }
+    CompletableFuture<?> store(ApplicationMessage message, String messageId) {
+        return write(sessions, message, messageId);
+    }
 
-private CompletableFuture<Long> write(StreamWrite.Target stream, ApplicationMessage message, String messageId) {
-StreamWrite.Target target = message.largePayload() == null ? stream : stream.chargedTo(client);
-return new StreamWrite(target, publisher, linkEpoch, message, messageId).submitTo(streams.log());
-}
+    private CompletableFuture<Long> write(StreamWrite.Target stream, ApplicationMessage message, String messageId) {
+        StreamWrite.Target target = message.largePayload() == null ? stream : stream.chargedTo(client);
+        return new StreamWrite(target, publisher, linkEpoch, message, messageId).submitTo(streams.log());
+    }
 
     /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
     CompletableFuture<?> retain(ApplicationMessage message) {
-        CompletableFuture<Long> stored =
-                write(retained, message, "");
+        CompletableFuture<Long> stored = write(retained, message, "");
         return message.payloadBytes() == 0 ? stored.thenCompose(sequence -> tryDelete(retained, sequence)) : stored;
     }
 

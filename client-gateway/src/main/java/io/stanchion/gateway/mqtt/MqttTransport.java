@@ -20,8 +20,8 @@ public interface MqttTransport {
     /** A charge to the memory for connections and subscriptions. */
     MemoryCharge newCharge();
 
-/** Waits for memory for a large message, and then calls the listener on any thread. The result ends the wait, or releases the memory. */
-Runnable reserveLarge(int bytes, Runnable onGranted);
+    /** Waits for memory for a large message, and then calls the listener on any thread. The result ends the wait, or releases the memory. */
+    Runnable reserveLarge(int bytes, Runnable onGranted);
 
     /** Writes the CONNACK that accepts the client. */
     void accept(MqttSession session, byte[] packet);

@@ -3,7 +3,6 @@ package io.stanchion.gateway.mqtt;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.stanchion.proto.mqtt.InFlightRecord;
 import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.LinkedHashMap;
@@ -30,7 +29,7 @@ public final class OutboundMessages {
     private static final int IN_FLIGHT_MAX = 16_384;
 
     private static final int PACKET_ID_MAX = 0xffff;
-private static final byte[] NO_HEADERS = {};
+    private static final byte[] NO_HEADERS = {};
 
     /** More than can be in flight. It has no common divisor with the number of IDs. */
     private static final int SKIPPED_IDS = 20_011;
@@ -200,9 +199,9 @@ private static final byte[] NO_HEADERS = {};
 
     void write(byte[] topic, ApplicationMessage message, int qos, int flags, int packetId) {
         if (context.isClosed()) {
-return; // a large payload has been released
-}
-int bytes = message.payloadBytes();
+            return; // a large payload has been released
+        }
+        int bytes = message.payloadBytes();
         byte[] head = Packets.publishHead(topic, qos, flags | (message.retain() ? Packets.RETAIN : 0), packetId, bytes);
         ByteBuf payload = message.newContent(NO_HEADERS);
         try {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends the retained messages of new subscriptions, one page at a time and as fast as the client reads. Owned by the connection's event loop. */
 final class RetainedSender {
     private static final int DECODED_BYTES = 512;
-private static final long LARGE_RETRY_MILLIS = 1_000;
+    private static final long LARGE_RETRY_MILLIS = 1_000;
 
     private final SessionContext context;
     private final OutboundMessages outbound;
@@ -25,10 +25,10 @@ private static final long LARGE_RETRY_MILLIS = 1_000;
     private final Queue<Runnable> reloads = new ConcurrentLinkedQueue<>();
     private boolean isRunning;
 
-/** Holds the memory for the present page, if that page ends with a large message. */
-private @Nullable ChunkedBuffer large;
+    /** Holds the memory for the present page, if that page ends with a large message. */
+    private @Nullable ChunkedBuffer large;
 
-private Runnable releaseLarge = () -> {};
+    private Runnable releaseLarge = () -> {};
 
     RetainedSender(SessionContext context, OutboundMessages outbound) {
         this.context = context;
@@ -86,19 +86,24 @@ private Runnable releaseLarge = () -> {};
 
     /** A page for which there is no memory is dropped at once, and read again later. */
     private void load(Supplier<CompletableFuture<MessageBatch>> query, Consumer<MessageBatch> receiver) {
-        load(query, 0, receiver); }
+        load(query, 0, receiver);
+    }
 
-private void load(Supplier<CompletableFuture<MessageBatch>> query, int reservedBytes, Consumer<MessageBatch> receiver) {
-Runnable retry = () -> { releaseLarge.run(); context.schedule(SessionContext.RETRY_MILLIS, () -> load(query, receiver)); };
+    private void load(
+            Supplier<CompletableFuture<MessageBatch>> query, int reservedBytes, Consumer<MessageBatch> receiver) {
+        Runnable retry = () -> {
+            releaseLarge.run();
+            context.schedule(SessionContext.RETRY_MILLIS, () -> load(query, receiver));
+        };
         if (context.client.isWritable()) {
             context.after(
-                    query.get()
-                            .<Runnable>thenApply(
-                                    page -> {
-int largeBytes = largeBytesOf(page);
-if (largeBytes > reservedBytes) { return () -> reserve(largeBytes, () -> load(query, largeBytes, receiver)); }
-return context.tryBuffer(bytesOf(page)) ? () -> receiver.accept(page) : retry;
-}),
+                    query.get().<Runnable>thenApply(page -> {
+                        int largeBytes = largeBytesOf(page);
+                        if (largeBytes > reservedBytes) {
+                            return () -> reserve(largeBytes, () -> load(query, largeBytes, receiver));
+                        }
+                        return context.tryBuffer(bytesOf(page)) ? () -> receiver.accept(page) : retry;
+                    }),
                     Runnable::run);
         } else {
             retry.run();
@@ -106,28 +111,36 @@ return context.tryBuffer(bytesOf(page)) ? () -> receiver.accept(page) : retry;
     }
 
     private void reserve(int bytes, Runnable next) {
-releaseLarge.run();
-ChunkedBuffer buffer = new ChunkedBuffer(context.client.reserveLarge(bytes, () -> context.execute(next)));
-large = buffer;
-releaseLarge = context.hold(() -> { large = null; buffer.release(); });
-}
+        releaseLarge.run();
+        ChunkedBuffer buffer = new ChunkedBuffer(context.client.reserveLarge(bytes, () -> context.execute(next)));
+        large = buffer;
+        releaseLarge = context.hold(() -> {
+            large = null;
+            buffer.release();
+        });
+    }
 
-private @Nullable ApplicationMessage tryDecode(StoredMessage stored) {
-ApplicationMessage message = context.store.tryDecode(MqttStore.RETAINED, stored, ApplicationMessage::ofRetained);
-ChunkedBuffer buffer = large;
-if (message == null || buffer == null || message.payloadBytes() <= ChunkedBuffer.SMALL_BYTES_MAX) { return message; }
-if (!buffer.isReadable()) {
-message.payload().asReadOnlyByteBufferList().forEach(chunk -> buffer.addComponent(true, Unpooled.wrappedBuffer(chunk)));
-}
-return ApplicationMessage.of(message.subject(), buffer, message.qos(), true);
-}
+    private @Nullable ApplicationMessage tryDecode(StoredMessage stored) {
+        ApplicationMessage message =
+                context.store.tryDecode(MqttStore.RETAINED, stored, ApplicationMessage::ofRetained);
+        ChunkedBuffer buffer = large;
+        if (message == null || buffer == null || message.payloadBytes() <= ChunkedBuffer.SMALL_BYTES_MAX) {
+            return message;
+        }
+        if (!buffer.isReadable()) {
+            message.payload()
+                    .asReadOnlyByteBufferList()
+                    .forEach(chunk -> buffer.addComponent(true, Unpooled.wrappedBuffer(chunk)));
+        }
+        return ApplicationMessage.of(message.subject(), buffer, message.qos(), true);
+    }
 
-/** A large message ends its page. Returns its size, or 0. */
-private static int largeBytesOf(MessageBatch page) {
-int count = page.getMessagesCount();
-int bytes = count == 0 ? 0 : page.getMessages(count - 1).getData().size();
-return bytes > ChunkedBuffer.SMALL_BYTES_MAX ? bytes : 0;
-}
+    /** A large message ends its page. Returns its size, or 0. */
+    private static int largeBytesOf(MessageBatch page) {
+        int count = page.getMessagesCount();
+        int bytes = count == 0 ? 0 : page.getMessages(count - 1).getData().size();
+        return bytes > ChunkedBuffer.SMALL_BYTES_MAX ? bytes : 0;
+    }
 
     private static long bytesOf(MessageBatch page) {
         return (long) page.getSerializedSize() - largeBytesOf(page) + (long) DECODED_BYTES * page.getMessagesCount();
@@ -140,11 +153,13 @@ return bytes > ChunkedBuffer.SMALL_BYTES_MAX ? bytes : 0;
             if (message != null
                     && !outbound.trySend(message, subscription, OutboundMessages.RETAINED, stored.getSequence())) {
                 int unsent = i;
-                if (large == null) { context.schedule(SessionContext.RETRY_MILLIS, () -> send(subscription, page, unsent)); } else {
-// Others may wait for the memory of the large message.
-var rest = new MqttStore.PageCursor(page.getStreamId(), stored.getSequence(), page.getUpToSeq());
-afterPage(page, () -> context.schedule(LARGE_RETRY_MILLIS, () -> read(subscription, rest)));
-}
+                if (large == null) {
+                    context.schedule(SessionContext.RETRY_MILLIS, () -> send(subscription, page, unsent));
+                } else {
+                    // Others may wait for the memory of the large message.
+                    var rest = new MqttStore.PageCursor(page.getStreamId(), stored.getSequence(), page.getUpToSeq());
+                    afterPage(page, () -> context.schedule(LARGE_RETRY_MILLIS, () -> read(subscription, rest)));
+                }
                 return;
             }
         }
@@ -157,7 +172,9 @@ afterPage(page, () -> context.schedule(LARGE_RETRY_MILLIS, () -> read(subscripti
 
     private void afterPage(MessageBatch page, Runnable next) {
         outbound.afterOutput(() -> {
-            context.unbuffer(bytesOf(page)); releaseLarge.run(); releaseLarge = () -> {};
+            context.unbuffer(bytesOf(page));
+            releaseLarge.run();
+            releaseLarge = () -> {};
             context.execute(next);
         });
     }

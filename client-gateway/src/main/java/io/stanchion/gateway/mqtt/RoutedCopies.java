@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.HeaderBlock;
@@ -80,7 +81,11 @@ final class RoutedCopies {
     }
 
     private static boolean lend(
-            Subject subject, String headers, ApplicationMessage message, PublishingClient sender, Predicate<Message> receiver) {
+            Subject subject,
+            String headers,
+            ApplicationMessage message,
+            PublishingClient sender,
+            Predicate<Message> receiver) {
         byte[] head = headers.getBytes(UTF_8);
         ByteBuf content = message.newContent(head);
         try {
@@ -101,7 +106,9 @@ final class RoutedCopies {
         PublishingClient sender = message.sender();
         if (marks[0].equals(checksum(place, message.subject()))) {
             return true;
-        } else if (sender == null || sender.login().equals(Login.FOREIGN)) {
+        } else if (sender == null
+                || sender instanceof ServerSender
+                || sender.login().equals(Login.FOREIGN)) {
             return false;
         }
         return marks[0].isEmpty() // from nats-server, which always shares

@@ -1,13 +1,11 @@
 package io.stanchion.gateway.mqtt;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
-import java.util.ArrayList;
-import java.util.List;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.limit.Limit;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /** What the parts of one session share: the connection, the store and the memory. Owned by the connection's event loop. */
@@ -27,9 +25,9 @@ final class SessionContext {
     private final MemoryCharge buffers;
 
     /** The releases of the memory for large messages. They call listeners, so they run without a lock. */
-private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
 
-private volatile boolean isClosed;
+    private volatile boolean isClosed;
 
     SessionContext(MqttTransport client, MqttStore store, MqttOptions options) {
         this.client = client;
@@ -44,7 +42,9 @@ private volatile boolean isClosed;
     }
 
     /** From now on, no task runs and no memory is reserved. */
-    void close() { isClosed = true; held.forEach(this::release);
+    void close() {
+        isClosed = true;
+        held.forEach(this::release);
     }
 
     /** Any thread. */
@@ -103,13 +103,21 @@ private volatile boolean isClosed;
     }
 
     /** Any thread. Runs a release once: when the result runs, or when the connection ends. */
-Runnable hold(Runnable release) { held.add(release); if (isClosed) { release(release); }
-return () -> release(release);
-}
+    Runnable hold(Runnable release) {
+        held.add(release);
+        if (isClosed) {
+            release(release);
+        }
+        return () -> release(release);
+    }
 
-private void release(Runnable release) { if (held.remove(release)) { release.run(); } }
+    private void release(Runnable release) {
+        if (held.remove(release)) {
+            release.run();
+        }
+    }
 
-synchronized void releaseMemory() {
+    synchronized void releaseMemory() {
         state.release();
         buffers.release();
     }

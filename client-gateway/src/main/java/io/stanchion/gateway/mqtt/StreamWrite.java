@@ -1,8 +1,8 @@
 package io.stanchion.gateway.mqtt;
 
-import io.stanchion.gateway.core.PublishingClient;
-import io.netty.buffer.ByteBuf;
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.service.StreamLog;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.proto.JetStreamError;
@@ -25,18 +25,24 @@ final class StreamWrite implements StreamPublication {
     private final @Nullable PublishProto batch;
     private final CompletableFuture<Long> stored = new CompletableFuture<>();
     private ByteString record;
-private long linkEpoch;
-private PublishConditions.@Nullable Builder conditions;
-private @Nullable ByteBuf largeData;
+    private long linkEpoch;
+    private PublishConditions.@Nullable Builder conditions;
+    private @Nullable ByteBuf largeData;
 
     record Target(StreamCommand command, String fullName) {
         Target(String account, String stream) {
-            this(StreamCommand.newBuilder().setAccount(account).setName(stream).build(), account + "/" + stream); }
+            this(StreamCommand.newBuilder().setAccount(account).setName(stream).build(), account + "/" + stream);
+        }
 
-/** For a large message, whose memory is charged to its publisher. */
-Target chargedTo(PublishingClient client) {
-return new Target(command.toBuilder().setUser(client.user()).setSource(client.source()).build(), fullName);
-}
+        /** For a large message, whose memory is charged to its publisher. */
+        Target chargedTo(PublishingClient client) {
+            return new Target(
+                    command.toBuilder()
+                            .setUser(client.user())
+                            .setSource(client.source())
+                            .build(),
+                    fullName);
+        }
     }
 
     /** @param batch if not null, it is stored in place of the record */
@@ -49,15 +55,17 @@ return new Target(command.toBuilder().setUser(client.user()).setSource(client.so
     }
 
     /** @param messageId lets the stream drop a repeat; empty for none */
-StreamWrite(Target target, String publisher, long linkEpoch, ApplicationMessage message, String messageId) {
-this(target, publisher, message.toRecord(), null);
-this.linkEpoch = linkEpoch;
-this.conditions = messageId.isEmpty() ? null : PublishConditions.newBuilder().setMessageId(ByteString.copyFromUtf8(messageId));
-ByteBuf large = message.largePayload();
-this.largeData = large == null ? null : large.retainedSlice();
-}
+    StreamWrite(Target target, String publisher, long linkEpoch, ApplicationMessage message, String messageId) {
+        this(target, publisher, message.toRecord(), null);
+        this.linkEpoch = linkEpoch;
+        this.conditions = messageId.isEmpty()
+                ? null
+                : PublishConditions.newBuilder().setMessageId(ByteString.copyFromUtf8(messageId));
+        ByteBuf large = message.largePayload();
+        this.largeData = large == null ? null : large.retainedSlice();
+    }
 
-/** The result is the sequence of the first record. */
+    /** The result is the sequence of the first record. */
     CompletableFuture<Long> submitTo(StreamLog log) {
         log.publish(this);
         return stored;
@@ -90,9 +98,13 @@ this.largeData = large == null ? null : large.retainedSlice();
 
     @Override
     public long linkEpoch() {
-        return linkEpoch; }
+        return linkEpoch;
+    }
 
-@Override public @Nullable ByteBuf largeData() { return largeData; }
+    @Override
+    public @Nullable ByteBuf largeData() {
+        return largeData;
+    }
 
     @Override
     public int recordBytes() {
@@ -101,15 +113,24 @@ this.largeData = large == null ? null : large.retainedSlice();
 
     @Override
     public int overheadBytes() {
-        return OVERHEAD_BYTES + target.fullName.length() + (conditions == null ? 0 : conditions.getMessageId().size());
+        return OVERHEAD_BYTES
+                + target.fullName.length()
+                + (conditions == null ? 0 : conditions.getMessageId().size());
     }
 
     @Override
     public void writeRecord(byte[] entry, int offset) {
         record.copyTo(entry, offset);
-        releaseContent(); }
+        releaseContent();
+    }
 
-private void releaseContent() { record = ByteString.EMPTY; if (largeData != null) { largeData.release(); largeData = null; } }
+    private void releaseContent() {
+        record = ByteString.EMPTY;
+        if (largeData != null) {
+            largeData.release();
+            largeData = null;
+        }
+    }
 
     @Override
     public void onStored(long sequence) {
@@ -133,6 +154,7 @@ private void releaseContent() { record = ByteString.EMPTY; if (largeData != null
 
     @Override
     public void onRefused(Refusal reason) {
-        releaseContent(); onError(JetStreamError.ofRefusal(reason));
+        releaseContent();
+        onError(JetStreamError.ofRefusal(reason));
     }
 }

@@ -97,14 +97,16 @@ class OriginReaderTest {
         return config;
     }
 
-    private static boolean isProbe(Message request) { return request.content().toString(UTF_8).equals("{}"); }
+    private static boolean isProbe(Message request) {
+        return request.content().toString(UTF_8).equals("{}");
+    }
 
-private void refuseProbe() {
-assertThat(requests.element()).matches(OriginReaderTest::isProbe);
-send(String.valueOf(requests.remove().reply()), null, "", "{'error':{'err_code':10056}}");
-}
+    private void refuseProbe() {
+        assertThat(requests.element()).matches(OriginReaderTest::isProbe);
+        send(String.valueOf(requests.remove().reply()), null, "", "{'error':{'err_code':10056}}");
+    }
 
-private void deliver(String subject) {
+    private void deliver(String subject) {
         sequence += 2;
         consumerSequence++;
         String domain = sequence % 3 == 0 ? "far.hash." : "";
@@ -152,7 +154,11 @@ private void deliver(String subject) {
                 case 7 -> position.setError(JetStreamError.MAX_BYTES_EXCEEDED.toProto());
                 default -> deliver(deliverSubject);
             }
-            if (!requests.isEmpty() && isProbe(requests.element())) { refuseProbe(); } else if (!requests.isEmpty() && random.nextBoolean()) { accept("one"); }
+            if (!requests.isEmpty() && isProbe(requests.element())) {
+                refuseProbe();
+            } else if (!requests.isEmpty() && random.nextBoolean()) {
+                accept("one");
+            }
             copy(random.nextInt(5));
             position.clearError();
         }
@@ -209,7 +215,10 @@ private void deliver(String subject) {
         }
         assertThat(error()).contains("stalled");
 
-        nowNanos += 5 * SECOND; copy(1); refuseProbe(); copy(1);
+        nowNanos += 5 * SECOND;
+        copy(1);
+        refuseProbe();
+        copy(1);
         assertThat(error()).contains("no messages or heartbeats");
         assertThat(requests).hasSize(1);
     }
@@ -239,21 +248,29 @@ private void deliver(String subject) {
         assertThat(requests).hasSize(1);
     }
 
-    @Test void shouldKeepItsConsumerWhileTheLinkDelaysAllThatTheOriginSends() throws ApiException {
-copy(1);
-waitAMinute();
-accept("one");
-copy(1);
-for (int i = 0; i < 3; i++) {
-waitAMinute();
-deliver(deliverSubject);
-copy(1);
-while (!requests.isEmpty()) { refuseProbe(); }
-}
+    @Test
+    void shouldKeepItsConsumerWhileTheLinkDelaysAllThatTheOriginSends() throws ApiException {
+        copy(1);
+        waitAMinute();
+        accept("one");
+        copy(1);
+        for (int i = 0; i < 3; i++) {
+            waitAMinute();
+            deliver(deliverSubject);
+            copy(1);
+            while (!requests.isEmpty()) {
+                refuseProbe();
+            }
+        }
 
-assertThat(stored).containsExactly(2L, 4L, 6L);
-assertThat(error()).isEmpty();
-}
+        assertThat(stored).containsExactly(2L, 4L, 6L);
+        assertThat(error()).isEmpty();
+    }
 
-private void waitAMinute() { for (int i = 0; i < 60; i++) { nowNanos += SECOND; copy(1); } }
+    private void waitAMinute() {
+        for (int i = 0; i < 60; i++) {
+            nowNanos += SECOND;
+            copy(1);
+        }
+    }
 }

@@ -46,7 +46,8 @@ final class LinkFixture implements AutoCloseable {
                 .limits(limits)
                 .build();
         server = NatsServer.start(config, new Accounts(), () -> false, () -> true);
-        context = new LinkContext(server, new NodeMetadata(), () -> new ClusterName("cluster", false), () -> "identity");
+        context =
+                new LinkContext(server, new NodeMetadata(), () -> new ClusterName("cluster", false), () -> "identity");
         router = server.accounts().global().router();
     }
 

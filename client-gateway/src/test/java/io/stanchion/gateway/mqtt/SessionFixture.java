@@ -312,5 +312,9 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
         log.append("", command, onReply);
     }
 
-    @Override public Runnable reserveLarge(int bytes, Runnable onGranted) { onGranted.run(); return () -> {}; }
+    @Override
+    public Runnable reserveLarge(int bytes, Runnable onGranted) {
+        onGranted.run();
+        return () -> {};
+    }
 }

@@ -1,8 +1,8 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.trace.MessageTrace;
@@ -33,7 +33,7 @@ final class MessageFanOut {
     private boolean reachesServices;
     private boolean reachesStreaming = true;
     private boolean reachesLinks = true;
-private boolean reachesClients = true;
+    private boolean reachesClients = true;
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
     private @Nullable MessageTrace trace;
@@ -82,10 +82,10 @@ private boolean reachesClients = true;
         this.interests = interests;
         this.reachesMesh = ForwardingTable.allows(origin, IngressOrigin.MESH);
         this.forSubscribers = message;
-if (MqttLinkSubjects.contains(message.subject())) {
-reachesLinks = !origin.isClient() || MqttLinkSubjects.isFromThisCluster(message);
-reachesClients = !reachesLinks;
-}
+        if (MqttLinkSubjects.contains(message.subject())) {
+            reachesLinks = !origin.isClient() || MqttLinkSubjects.isFromThisCluster(message);
+            reachesClients = !reachesLinks;
+        }
     }
 
     /** Lets the services of this node see the message, too. */
@@ -244,7 +244,8 @@ reachesClients = !reachesLinks;
     private boolean offer(LocalInterest local) {
         SubscriptionScope scope = local.scope();
         return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
-                && (reachesClients || scope == SubscriptionScope.NODE || scope == SubscriptionScope.STREAM) && (reachesStreaming || scope != SubscriptionScope.SERVICE)
+                && (reachesClients || scope == SubscriptionScope.NODE || scope == SubscriptionScope.STREAM)
+                && (reachesStreaming || scope != SubscriptionScope.SERVICE)
                 && (trace == null ? local.deliver(forSubscribers) : local.trace(forSubscribers, trace));
     }
 
@@ -333,8 +334,11 @@ reachesClients = !reachesLinks;
                 peer.forward(page);
             }
         }
-        if (MqttLinkSubjects.contains(page.subject())) { return; }
-NextHop latest = null; for (LinkInterest each : interests.links().plain()) {
+        if (MqttLinkSubjects.contains(page.subject())) {
+            return;
+        }
+        NextHop latest = null;
+        for (LinkInterest each : interests.links().plain()) {
             if (!each.next().equals(latest)
                     && !interests.hasClientsAt(each.next())
                     && ForwardingTable.allows(origin, each.origin())) {

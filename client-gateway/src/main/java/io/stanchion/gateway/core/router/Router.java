@@ -1,10 +1,10 @@
 package io.stanchion.gateway.core.router;
 
-import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StreamingAccessRules;
 import io.stanchion.gateway.core.Subject;
@@ -241,7 +241,11 @@ public final class Router implements MessageBus {
      */
     public boolean tryDeliverFromPeer(Subject subject, Supplier<MessagePage> page) {
         SubscriberSet interests = tryMatch(subject);
-        if (interests == null || !interests.takesPlainPages() || RoutedReplyPrefix.isIn(subject) || MqttLinkSubjects.contains(subject)) { return false;
+        if (interests == null
+                || !interests.takesPlainPages()
+                || RoutedReplyPrefix.isIn(subject)
+                || MqttLinkSubjects.contains(subject)) {
+            return false;
         }
         MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests, ALL_INTEREST);
         return true;
@@ -480,11 +484,12 @@ public final class Router implements MessageBus {
     }
 
     /** Whether a link of any node, or a stream, has interest in this literal subject. */
-public boolean reachesLinkOrStream(Subject subject) {
-return mayMatch(subject, found -> !found.links().isEmpty() || found.plain().hasStream());
-}
+    public boolean reachesLinkOrStream(Subject subject) {
+        return mayMatch(
+                subject, found -> !found.links().isEmpty() || found.plain().hasStream());
+    }
 
-/** Whether a link of this node or of another node has announced exactly this pattern. */
+    /** Whether a link of this node or of another node has announced exactly this pattern. */
     public boolean isAnnouncedByLink(Subject pattern) {
         return !trie().at(pattern).links().isEmpty();
     }

@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.JetStreamControlSubjects;
 import io.stanchion.gateway.core.router.HopKind;
@@ -95,13 +95,17 @@ final class LeafForwarder implements InterestFilter {
 
     private boolean sends(Message message) {
         Subject subject = message.subject();
-        return !isLocal(subject) && (ownDomain == null || !subject.startsWith(ownDomain)) && !deniesMqttCopy(rules.permissions().subscribe(), subject) && rules.sends(message); }
+        return !isLocal(subject)
+                && (ownDomain == null || !subject.startsWith(ownDomain))
+                && !deniesMqttCopy(rules.permissions().subscribe(), subject)
+                && rules.sends(message);
+    }
 
-/** A denied subject must not cross the link behind a prefix. */
-private static boolean deniesMqttCopy(SubjectRules subjects, Subject subject) {
-Subject published = MqttLinkSubjects.publishedIn(subject);
-return published != null && subjects.denies(published, null);
-}
+    /** A denied subject must not cross the link behind a prefix. */
+    private static boolean deniesMqttCopy(SubjectRules subjects, Subject subject) {
+        Subject published = MqttLinkSubjects.publishedIn(subject);
+        return published != null && subjects.denies(published, null);
+    }
 
     /**
      * Whether this interest shows a loop. Some versions of nats-server send the marker of a spoke to the other servers of its cluster. So the
@@ -135,7 +139,8 @@ return published != null && subjects.denies(published, null);
         // that checks it.
         if ((isRouted && (RoutedReplyPrefix.isIn(match.subject()) || match.reachesService()))
                 || isLocal(match.subject())
-                || deniesMqttCopy(rules.permissions().publish(), match.subject()) || !rules.takesMessage(match)) {
+                || deniesMqttCopy(rules.permissions().publish(), match.subject())
+                || !rules.takesMessage(match)) {
             return false;
         }
         Subject reply = frame.reply();

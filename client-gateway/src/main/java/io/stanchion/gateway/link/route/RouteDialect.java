@@ -1,8 +1,8 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
@@ -50,7 +50,7 @@ final class RouteDialect implements LinkDialect {
 
     private @Nullable Authenticator checkedBy;
     private @Nullable RouteHandshake sent;
-private @Nullable ClusterName sentName;
+    private @Nullable ClusterName sentName;
     private SubjectRules peerExports = SubjectRules.ALL;
     private long changedInfoBytes;
 
@@ -82,9 +82,15 @@ private @Nullable ClusterName sentName;
 
     private void sendFirstInfo(RouteHandshake greeting) {
         if (sent == null) {
-            sendInfo(greeting); } }
+            sendInfo(greeting);
+        }
+    }
 
-private void sendInfo(RouteHandshake greeting) { sent = greeting; sentName = context.presentName(); link.sendInfo(greeting.info(sentName)); }
+    private void sendInfo(RouteHandshake greeting) {
+        sent = greeting;
+        sentName = context.presentName();
+        link.sendInfo(greeting.info(sentName));
+    }
 
     @Override
     public void onConnect(LinkJson connect) {
@@ -101,7 +107,9 @@ private void sendInfo(RouteHandshake greeting) { sent = greeting; sentName = con
             sendFirstInfo(greeting);
         }
         authenticate(() -> {
-            adoptName(connect); sendFirstInfo(greeting); isOwnCluster(connect);
+            adoptName(connect);
+            sendFirstInfo(greeting);
+            isOwnCluster(connect);
         });
     }
 
@@ -111,13 +119,16 @@ private void sendInfo(RouteHandshake greeting) { sent = greeting; sentName = con
     }
 
     /** The other routes stay open, and their servers learn the name from an INFO. */
-private void adoptName(LinkJson greetingOfPeer) {
-ClusterName named = RouteInfo.clusterIn(greetingOfPeer);
-if (RouteInfo.isName(named.text()) && context.tryAdopt(named)) { routes.table().forEach(RouteDialect::onSettingsChanged); }
-}
+    private void adoptName(LinkJson greetingOfPeer) {
+        ClusterName named = RouteInfo.clusterIn(greetingOfPeer);
+        if (RouteInfo.isName(named.text()) && context.tryAdopt(named)) {
+            routes.table().forEach(RouteDialect::onSettingsChanged);
+        }
+    }
 
-/** Refuses another cluster. If one side has no configured name, both agree on one. */
-private boolean isOwnCluster(LinkJson greetingOfPeer) { adoptName(greetingOfPeer);
+    /** Refuses another cluster. If one side has no configured name, both agree on one. */
+    private boolean isOwnCluster(LinkJson greetingOfPeer) {
+        adoptName(greetingOfPeer);
         String named = greetingOfPeer.text("cluster");
         String own = context.clusterName();
         if (named.isEmpty() || named.equals(own) || greetingOfPeer.flag("cluster_dynamic")) {
@@ -231,7 +242,9 @@ private boolean isOwnCluster(LinkJson greetingOfPeer) { adoptName(greetingOfPeer
 
     /** The peer has reloaded its permissions, has taken another cluster name, or is stopping. */
     private void onChangedInfo(RoutedServer server, LinkJson info) {
-        if (!isOwnCluster(info)) { return; } else if (info.flag("ldm")) {
+        if (!isOwnCluster(info)) {
+            return;
+        } else if (info.flag("ldm")) {
             server.onLameDuck();
             routes.table().publish();
             awaitControlThread();

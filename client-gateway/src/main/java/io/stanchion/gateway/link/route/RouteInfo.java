@@ -77,11 +77,15 @@ record RouteInfo(
                 : LinkUrl.parse(url, RouteConfig.DEFAULT_PORT).map(LinkUrl::address);
     }
 
-    static LinkJson withCluster(LinkJson json, ClusterName name) { return json.put("cluster", name.text()).putIfSet("cluster_dynamic", name.isDynamic()); }
+    static LinkJson withCluster(LinkJson json, ClusterName name) {
+        return json.put("cluster", name.text()).putIfSet("cluster_dynamic", name.isDynamic());
+    }
 
-static ClusterName clusterIn(LinkJson json) { return new ClusterName(json.text("cluster"), json.flag("cluster_dynamic")); }
+    static ClusterName clusterIn(LinkJson json) {
+        return new ClusterName(json.text("cluster"), json.flag("cluster_dynamic"));
+    }
 
-static String urlOf(String address) {
+    static String urlOf(String address) {
         return "nats-route://" + address + "/";
     }
 

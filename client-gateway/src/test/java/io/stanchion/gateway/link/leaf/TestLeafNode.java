@@ -1,6 +1,5 @@
 package io.stanchion.gateway.link.leaf;
 
-import io.stanchion.gateway.link.ClusterName;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
@@ -9,6 +8,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.status.LinkStatus;

@@ -1,12 +1,12 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.gateway.link.ClusterName;
 import static io.stanchion.gateway.link.route.RouteNode.settings;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.Resources;
 import io.stanchion.gateway.link.Traffic;
 import io.stanchion.gateway.link.status.LinkStatus;
@@ -172,17 +172,22 @@ class RouteLinkServiceTest {
         await().until(() -> one.links().stream().anyMatch(LinkStatus::isDialled));
     }
 
-    private static RouteNode.Settings unnamed(String generated) { return settings().with(each -> each.cluster = new ClusterName(generated, true)); }
+    private static RouteNode.Settings unnamed(String generated) {
+        return settings().with(each -> each.cluster = new ClusterName(generated, true));
+    }
 
-@Test void shouldAgreeOnTheGreatestGeneratedNameUntilAMemberHasAConfiguredOne() throws Exception {
-RouteNode a = start("a", unnamed("y"));
-RouteNode b = start("b", unnamed("x").dialling(a.port()));
-RouteNode c = start("c", unnamed("z").dialling(b.port()));
-awaitPeers(a, "b", "c");
-await().until(() -> List.of(a, b, c).stream().allMatch(node -> node.context.clusterName().equals("z")));
+    @Test
+    void shouldAgreeOnTheGreatestGeneratedNameUntilAMemberHasAConfiguredOne() throws Exception {
+        RouteNode a = start("a", unnamed("y"));
+        RouteNode b = start("b", unnamed("x").dialling(a.port()));
+        RouteNode c = start("c", unnamed("z").dialling(b.port()));
+        awaitPeers(a, "b", "c");
+        await().until(() -> List.of(a, b, c).stream()
+                .allMatch(node -> node.context.clusterName().equals("z")));
 
-awaitPeers(start("d", settings().dialling(c.port())), "a", "b", "c");
+        awaitPeers(start("d", settings().dialling(c.port())), "a", "b", "c");
 
-assertThat(List.of(a, b, c)).allMatch(node -> node.context.presentName().equals(new ClusterName(RouteNode.CLUSTER, false)));
-}
+        assertThat(List.of(a, b, c))
+                .allMatch(node -> node.context.presentName().equals(new ClusterName(RouteNode.CLUSTER, false)));
+    }
 }

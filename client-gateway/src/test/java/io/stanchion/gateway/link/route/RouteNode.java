@@ -1,11 +1,11 @@
 package io.stanchion.gateway.link.route;
 
-import io.stanchion.gateway.link.ClusterName;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
@@ -43,7 +43,7 @@ final class RouteNode implements AutoCloseable {
         int port;
         String advertise = "";
         boolean noAdvertise;
-ClusterName cluster = new ClusterName(CLUSTER, false);
+        ClusterName cluster = new ClusterName(CLUSTER, false);
         String user = "";
         String password = "";
         TlsSettings tls = TlsSettings.OFF;

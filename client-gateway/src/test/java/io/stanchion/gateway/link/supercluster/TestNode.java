@@ -1,9 +1,9 @@
 package io.stanchion.gateway.link.supercluster;
 
-import io.stanchion.gateway.link.ClusterName;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.ClusterName;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;

@@ -1,6 +1,5 @@
 package io.stanchion.node.peer;
 
-import io.stanchion.gateway.core.MqttLinkSubjects;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
@@ -9,6 +8,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Term;
@@ -97,7 +97,9 @@ final class RoutedMessageEncoder {
             return sender.user();
         }
         Login login = sender.login();
-        return login.isAuthenticated() && (InboxPrefix.of(subject) != null || MqttLinkSubjects.contains(subject)) ? login.user() : "";
+        return login.isAuthenticated() && (InboxPrefix.of(subject) != null || MqttLinkSubjects.contains(subject))
+                ? login.user()
+                : "";
     }
 
     /** The memory of a pooled buffer is used again when the message was delivered here, so such a message is copied. */

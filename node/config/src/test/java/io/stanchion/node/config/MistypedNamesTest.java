@@ -52,7 +52,7 @@ class MistypedNamesTest {
     @Test
     void shouldSuggestTheKeyWithoutWhichABlockHasNoEffect() throws Exception {
         assertThat(ConfigFile.in(directory)
-                        .load("cluster { port: 6222, rotues: [a] }")
+                        .load("cluster { rotues: [a] }")
                         .report()
                         .warnings())
                 .anyMatch(warning -> warning.endsWith("did you mean routes?"));

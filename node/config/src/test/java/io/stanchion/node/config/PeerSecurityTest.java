@@ -77,7 +77,8 @@ class PeerSecurityTest {
 
     @Test
     void shouldTakeABlockClusterWithTlsForTheOneOfNats() throws Exception {
-        NodeConfig config = file.load("cluster { listen: 6222, tls { cert_file: a.pem, verify: true } }\nport: 4222");
+        NodeConfig config = file.load(
+                "cluster { listen: 6222, tls { cert_file: a.pem, verify: true } }\nport: 4222", "-cid", "orders");
 
         assertThat(config.cluster().isConfigured()).isFalse();
     }

@@ -61,9 +61,11 @@ final class NodeLinks implements AutoCloseable {
                 new ClusterIdentity(node.natsClusterName(), node.streaming().clusterId(), foundedNanos);
         this.facts = facts;
         boolean isDynamic = node.natsClusterName().isEmpty() && config.routes() != null;
-// The greatest dynamic name remains. A nats-server that changes its name closes its routes, so ours sorts first.
-String prefix = isDynamic ? "0-" : "";
-this.context = new LinkContext(server, facts, () -> new ClusterName(prefix + identity.name(), isDynamic), identity::id);
+        // The greatest dynamic name remains. A nats-server that changes its name closes its routes, so ours sorts
+        // first.
+        String prefix = isDynamic ? "0-" : "";
+        this.context = new LinkContext(
+                server, facts, () -> new ClusterName(prefix + identity.name(), isDynamic), identity::id);
         this.links = new ServerLinks(context, config);
         facts.set(Topic.SERVER_ID, List.of(server.serverId()));
         facts.set(Topic.SERVER_NAME, List.of(server.serverName()));

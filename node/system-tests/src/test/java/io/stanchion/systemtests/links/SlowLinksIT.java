@@ -22,27 +22,45 @@ import org.junit.jupiter.api.Test;
 /** A link on which one message takes longer than the write deadline, the PINGs, and the heartbeats of a source. */
 @InSuite(Suite.LINKS)
 class SlowLinksIT {
-    private static final String SETTINGS = "max_payload: 4MB, write_deadline: \"3s\", ping_interval: \"1s\", ping_max: 3, jetstream { domain: %s }\n";
+    private static final String SETTINGS =
+            "max_payload: 4MB, write_deadline: \"3s\", ping_interval: \"1s\", ping_max: 3, jetstream { domain: %s }\n";
+
+    /** Both clusters have the same ID, so they would take each other for rivals. */
+    private static final List<String> NO_STREAMING = List.of("serve_links: false");
 
     @Test
     void shouldSourceEachMessageOnceOverOneConnection() throws Exception {
         int port = LinkedCluster.freePorts(1).get(0);
         try (TcpProxy network = TcpProxy.to(port);
-                TestCluster hubs = TestCluster.startWith(SETTINGS.formatted("hub") + LinkKind.HUB.ofNode(port, 0), 1);
-                TestCluster site = TestCluster.startWith(SETTINGS.formatted("site") + LinkKind.SPOKE.ofNode(0, network.port()), 1);
-                Connection reader = Nats.connect("nats://127.0.0.1:" + hubs.awaitLeader().clientPort());
-                Connection writer = Nats.connect("nats://127.0.0.1:" + site.awaitLeader().clientPort())) {
+                TestCluster hubs = TestCluster.startWith(
+                        SETTINGS.formatted("hub") + LinkKind.HUB.ofNode(port, 0), 1, NO_STREAMING);
+                TestCluster site = TestCluster.startWith(
+                        SETTINGS.formatted("site") + LinkKind.SPOKE.ofNode(0, network.port()), 1, NO_STREAMING);
+                Connection reader =
+                        Nats.connect("nats://127.0.0.1:" + hubs.awaitLeader().clientPort());
+                Connection writer =
+                        Nats.connect("nats://127.0.0.1:" + site.awaitLeader().clientPort())) {
             network.throttle(300_000);
-            writer.jetStreamManagement().addStream(StreamConfiguration.builder().name("S").build());
+            writer.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder().name("S").build());
             for (int bytes : List.of(1_000_000, 4_000_000, 1_000_000)) {
                 writer.jetStream().publish("S", new byte[bytes]);
             }
 
-            Source origin = Source.builder().sourceName("S").external(External.builder().api("$JS.site.API").build()).build();
-            reader.jetStreamManagement().addStream(StreamConfiguration.builder().name("COPY").sources(origin).build());
+            Source origin = Source.builder()
+                    .sourceName("S")
+                    .external(External.builder().api("$JS.site.API").build())
+                    .build();
+            reader.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder()
+                            .name("COPY")
+                            .sources(origin)
+                            .build());
 
             TestNode hub = hubs.awaitLeader();
-            await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(200)).until(() -> hub.page("/jsz").path("messages").asInt() == 3);
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(200))
+                    .until(() -> hub.page("/jsz").path("messages").asInt() == 3);
             assertThat(hub.page("/leafz").at("/leafs/0/in_bytes").asInt()).isBetween(6_000_000, 6_500_000);
         }
     }

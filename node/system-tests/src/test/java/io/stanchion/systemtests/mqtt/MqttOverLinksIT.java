@@ -39,6 +39,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Each side of a link stores the MQTT messages of the other side. */
 @InSuite(Suite.LINKS)
 class MqttOverLinksIT extends MqttTestBase {
+    /** Both clusters have the same ID, so they would take each other for rivals. */
+    private static final List<String> NO_STREAMING = List.of("serve_links: false");
+
     private final List<Integer> ports = LinkedCluster.freePorts(5);
     private int topics;
 
@@ -47,7 +50,8 @@ class MqttOverLinksIT extends MqttTestBase {
     }
 
     private TestCluster startNear(LinkKind kind, int size) throws IOException {
-        return TestCluster.startWith(i -> inDomain("near") + kind.ofNode(ports.get(i), ports.get(3)), size, List.of());
+        return TestCluster.startWith(
+                i -> inDomain("near") + kind.ofNode(ports.get(i), ports.get(3)), size, NO_STREAMING);
     }
 
     private String farSide(LinkKind kind) {
@@ -58,7 +62,7 @@ class MqttOverLinksIT extends MqttTestBase {
     @EnumSource(names = {"HUB", "SPOKE", "SUPER_CLUSTER"})
     void shouldCarryMessagesBetweenTwoClusters(LinkKind kind) throws Exception {
         try (TestCluster near = startNear(kind, 3);
-                TestCluster far = TestCluster.startWith(inDomain("far") + farSide(kind), 1)) {
+                TestCluster far = TestCluster.startWith(inDomain("far") + farSide(kind), 1, NO_STREAMING)) {
             TestNode one = near.nodes().get(near.nodes().get(1).isLeader() ? 2 : 1);
             TestNode other = far.awaitLeader();
             checkBothWays(portOf(one), portOf(other));
@@ -72,8 +76,10 @@ class MqttOverLinksIT extends MqttTestBase {
     @ParameterizedTest
     @EnumSource(names = {"HUB", "SPOKE"})
     void shouldCarryMessagesToAndFromNatsServer(LinkKind kind, @TempDir Path directory) throws Exception {
-        String settings = "jetstream { domain: far, store_dir: '%s' }\nmqtt { %s }\n".formatted(directory, LinkKind.listen(ports.get(4)));
-        try (ReferenceServer far = ReferenceServer.start(ReferenceServer.Version.LATEST, "far", settings + farSide(kind));
+        String settings = "jetstream { domain: far, store_dir: '%s' }\nmqtt { %s }\n"
+                .formatted(directory, LinkKind.listen(ports.get(4)));
+        try (ReferenceServer far =
+                        ReferenceServer.start(ReferenceServer.Version.LATEST, "far", settings + farSide(kind));
                 TestCluster near = startNear(kind, 1)) {
             checkBothWays(portOf(near.awaitLeader()), ports.get(4));
             assertThat(far.log()).doesNotContain("Violation");
@@ -84,7 +90,7 @@ class MqttOverLinksIT extends MqttTestBase {
     void shouldRetainBeforeTheFirstClientAndKeepDeniedTopicsFromTheLink() throws Exception {
         String remote = farSide(LinkKind.HUB).replace("{ urls", "{ deny_exports: out, deny_imports: in, urls");
         try (TestCluster near = startNear(LinkKind.HUB, 1);
-                TestCluster far = TestCluster.startWith(inDomain("far") + remote, 1)) {
+                TestCluster far = TestCluster.startWith(inDomain("far") + remote, 1, NO_STREAMING)) {
             TestNode hub = near.awaitLeader();
             TestNode leaf = far.awaitLeader();
             await().until(() -> leaf.page("/leafz?subs=1").toString().contains("$MQTT.rmsgs.>"));
@@ -190,11 +196,17 @@ class MqttOverLinksIT extends MqttTestBase {
             while (!next.isPublish() || (next.type() & RawMqttClient.DUP) != 0) {
                 next = (next.isPublish() ? reader : reader.send(PUBCOMP, next.id())).read();
             }
-            assertThat(next.body().equals(payload)).as("%d bytes", next.body().length()).isTrue();
+            assertThat(next.body().equals(payload))
+                    .as("%d bytes", next.body().length())
+                    .isTrue();
             reader.send(PUBREC, next.id());
         }
         for (int port : List.of(from, to)) {
-            assertThat(subscribed(connect(port, CLEAN, ""), "picture/#", 1).read().body().equals(large)).isTrue();
+            assertThat(subscribed(connect(port, CLEAN, ""), "picture/#", 1)
+                            .read()
+                            .body()
+                            .equals(large))
+                    .isTrue();
         }
     }
 }

@@ -80,7 +80,8 @@ final class RouteSettings {
         boolean isCluster = (listen != null && String.valueOf(listen.text()).contains("://"))
                 || (block != null
                         && (FeaturePredicate.asksFor(block, "routes", "name")
-                                || values.isSet(ServerModeValidator.ROUTES) || isSeed(block, values)));
+                                || values.isSet(ServerModeValidator.ROUTES)
+                                || isSeed(block, values)));
         boolean isExplicit = areOn(values)
                 || (block != null
                         && block.map().entries().stream()
@@ -102,11 +103,12 @@ final class RouteSettings {
     }
 
     private static boolean isSeed(Block block, SettingValues values) {
-return FeaturePredicate.asksFor(block, "port", "listen") && (FeaturePredicate.asksFor(block, "authorization", "tls")
-|| !(AdminAuthSettings.haveLogins(values) || LeafSettings.haveLogins(values)));
-}
+        return FeaturePredicate.asksFor(block, "port", "listen")
+                && (FeaturePredicate.asksFor(block, "authorization", "tls")
+                        || !(AdminAuthSettings.haveLogins(values) || LeafSettings.haveLogins(values)));
+    }
 
-/** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */
+    /** Takes over the flags that otherwise belong to fault tolerance and auto configuration. */
     static void adoptFlags(SettingValues values, ConfigErrors errors) {
         if (!areOn(values)) {
             return;

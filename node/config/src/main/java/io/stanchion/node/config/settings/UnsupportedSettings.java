@@ -150,7 +150,11 @@ public final class UnsupportedSettings {
     private static void links() {
         ValueType<ConfigValue> any = ValueTypes.ANYTHING;
         for (Section in : List.of(Section.LEAFNODES, Section.GATEWAY, Section.ROUTES)) {
-            warn(in, "write_timeout", any, "no effect here: a link is closed if it takes no byte within the write_deadline");
+            warn(
+                    in,
+                    "write_timeout",
+                    any,
+                    "no effect here: a link is closed if it takes no byte within the write_deadline");
         }
         for (Section in : List.of(Section.LEAFNODES, Section.ROUTES)) {
             warn(in, "compression", any, asked("no effect here: links are not compressed"));

@@ -159,8 +159,12 @@ class LinkSettingsTest {
         assertThat(member.natsClusterName()).isEqualTo("flag");
         assertThat(member.report().warnings()).isEmpty();
         assertThat(List.of(seed, member)).noneMatch(config -> config.streaming().servesLinks());
-        assertThat(file.load("cluster { port: 6248, routes: [] }").links().isOn()).isTrue();
-assertThat(file.load("cluster { port: 6248 }, authorization { user: u, password: p }").links().isOn()).isFalse();
+        assertThat(file.load("cluster { port: 6248, routes: [] }").links().isOn())
+                .isTrue();
+        assertThat(file.load("cluster { port: 6248 }, authorization { user: u, password: p }")
+                        .links()
+                        .isOn())
+                .isFalse();
         assertThat(file.load("cluster { name: c, port: 6248, nats_routes: false }")
                         .links()
                         .isOn())

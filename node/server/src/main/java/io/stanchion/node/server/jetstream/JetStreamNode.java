@@ -1,11 +1,11 @@
 package io.stanchion.node.server.jetstream;
 
-import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.mqtt.MqttService;
+import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.MessageCounters;
@@ -82,8 +82,8 @@ public final class JetStreamNode implements AutoCloseable {
                 new MqttCluster(cluster + " " + configured.domain(), parts, catalog, group),
                 parts.calls().context().timers());
         parts.gateway().state().serveMqtt(mqtt);
-MqttConfig port = config.gateway().mqtt();
-catalog.onChange(account -> mqtt.updateLinkInterest(account, port.isOn() ? port.options() : null));
+        MqttConfig port = config.gateway().mqtt();
+        catalog.onChange(account -> mqtt.updateLinkInterest(account, port.isOn() ? port.options() : null));
         server.serveJetStream(queries);
         configured.follow(parts.gateway().authenticator().jwtVerifier());
         parts.leadership()

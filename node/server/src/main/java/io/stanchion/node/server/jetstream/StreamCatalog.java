@@ -1,6 +1,5 @@
 package io.stanchion.node.server.jetstream;
 
-import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -44,7 +44,7 @@ final class StreamCatalog implements AutoCloseable {
     private final Map<String, Account> accounts = new HashMap<>();
     private final Map<String, SubscriptionHandle> refusals = new HashMap<>();
     private Consumer<String> onChanged = account -> {};
-private boolean isServing;
+    private boolean isServing;
     private boolean isClosed;
 
     /** @param isEnabled whether an account has JetStream */
@@ -54,9 +54,11 @@ private boolean isServing;
     }
 
     /** The listener gets an account whose service or streams may have changed. It is called under the lock. */
-synchronized void onChange(Consumer<String> listener) { onChanged = listener; }
+    synchronized void onChange(Consumer<String> listener) {
+        onChanged = listener;
+    }
 
-/** Null if there is no such stream. Takes no lock. */
+    /** Null if there is no such stream. Takes no lock. */
     @Nullable
     StreamConfig find(String account, String name) {
         return streamsByAccount.getOrDefault(account, Map.of()).get(name);
@@ -116,8 +118,9 @@ synchronized void onChange(Consumer<String> listener) { onChanged = listener; }
         if (service != null && config == null) {
             service.onStreamDeleted(name);
         } else if (service != null && config != null) {
-            service.onStream(config); }
-onChanged.accept(account);
+            service.onStream(config);
+        }
+        onChanged.accept(account);
     }
 
     /** The replica has opened a database with these streams. Those that have not changed are served without a gap. */
@@ -175,8 +178,9 @@ onChanged.accept(account);
         if (isServing && !hasService && !importsApi(account) && account.defaultJetStreamDomain() == null) {
             refusals.computeIfAbsent(name, added -> JetStreamService.refuse(account.router()));
         } else {
-            Optional.ofNullable(refusals.remove(name)).ifPresent(SubscriptionHandle::close); }
-onChanged.accept(name);
+            Optional.ofNullable(refusals.remove(name)).ifPresent(SubscriptionHandle::close);
+        }
+        onChanged.accept(name);
     }
 
     private JetStreamService start(Account account) {
