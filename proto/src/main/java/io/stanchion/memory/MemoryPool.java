@@ -43,6 +43,7 @@ public enum MemoryPool {
     MESH_QUEUE(megabytes(64), Scope.EACH_PEER, Level.PEAK),
     REMOTE_ORIGINS(slowPart(32), Scope.JETSTREAM, Level.PEAK),
     INDEX_CACHE(megabytes(8), Scope.JETSTREAM, Level.PEAK),
+    FORWARDED_DELIVERIES(megabytes(1), Scope.JETSTREAM, Level.PEAK),
     MATCH_LISTS(megabytes(8), Scope.JETSTREAM, Level.PEAK),
     CHANGES_DURING_SCANS(megabytes(160), Scope.JETSTREAM, Level.PEAK),
     REPLY_OUTBOX(megabytes(16), Scope.EACH_PEER_WITH_JETSTREAM, Level.PEAK),

@@ -82,6 +82,7 @@ public final class FieldBounds {
             entry("DeadLettersProto.letters", BULK),
             entry("JetStreamProgress.acknowledged", BULK),
             entry("JetStreamProgress.exhausted", BULK),
+            entry("JetStreamProgress.unsent", BULK),
             entry("MemberProgress.pending", BULK),
             entry("ReportProgressProto.consumers", BULK),
             entry("ResendProto.letters", BULK),

@@ -139,7 +139,7 @@ final class DeferredConsumersTest extends JetStreamConsumerFixture {
         leader.runOtherThread();
 
         assertThat(leader.reaches).isEqualTo(32);
-        assertThat(after(0)).hasSize(40 * 5).allMatch(message -> message.contains(" x2 "));
+        assertThat(after(1_000)).hasSize(40 * 5).allMatch(message -> message.contains(" x2 "));
     }
 
     @Test
@@ -169,7 +169,7 @@ final class DeferredConsumersTest extends JetStreamConsumerFixture {
 
         ack(3);
 
-        assertThat(after(0)).singleElement().asString().startsWith("c 1 x2");
+        assertThat(after(1_000)).singleElement().asString().startsWith("c 1 x2");
         assertThat(leader.info("C").getNumAckPending()).isOne();
         commit();
         assertThat(log.content().contains(1)).isTrue();

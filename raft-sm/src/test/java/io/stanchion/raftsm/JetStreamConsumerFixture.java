@@ -22,12 +22,16 @@ abstract class JetStreamConsumerFixture {
 
     final StreamLog log = new StreamLog(new SplittableRandom(1));
     final List<String> received = new ArrayList<>();
+    final List<JetStreamLeader.Sent> forwarded = new ArrayList<>();
     JetStreamLeader leader = new JetStreamLeader(log, this::receive);
     String flowSubject = "";
 
     /** A message is shown as inbox, stream sequence, deliveries, consumer sequence and pending messages. */
     private void receive(JetStreamLeader.Sent sent) {
         StatusMessage status = sent.status();
+        if (status == null) {
+            forwarded.add(sent);
+        }
         flowSubject = status == null || status.reply().isEmpty() ? flowSubject : status.reply();
         received.add(sent.inbox() + " "
                 + (status != null
@@ -116,6 +120,12 @@ abstract class JetStreamConsumerFixture {
     void failOver() {
         log.term++;
         leader = new JetStreamLeader(log, this::receive);
+    }
+
+    /** The node of the clients survives, and tells the next leader what it has passed on. */
+    void failOverWithForwarded() {
+        log.term++;
+        leader = new JetStreamLeader(log, this::receive, forwarded);
     }
 
     static String counters(ConsumerInfo info) {

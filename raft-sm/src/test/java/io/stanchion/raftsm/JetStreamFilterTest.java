@@ -32,7 +32,7 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
 
         pull("i", batch(9));
 
-        assertThat(after(isFailingOver ? 0 : 1_000)).singleElement().asString().startsWith("i 1 x2 ");
+        assertThat(after(1_000)).singleElement().asString().startsWith("i 1 x2 ");
         ack(1);
         commit();
         assertThat(log.content().first()).isEqualTo(2);

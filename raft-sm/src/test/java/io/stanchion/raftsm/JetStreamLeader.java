@@ -15,6 +15,8 @@ import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ForwardedRun;
+import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -96,6 +98,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private final Set<Long> scheduled = new LinkedHashSet<>();
     private final Map<Long, Long> timers = new TreeMap<>();
     private final Map<Long, BooleanSupplier> watches = new TreeMap<>();
+    private final List<ForwardedRuns> forwarded;
     private int openedBuffers;
     private long lastSender;
     private List<Runnable> awaitingReport = new ArrayList<>();
@@ -129,15 +132,42 @@ public final class JetStreamLeader implements JetStreamSink {
         public long pending() {
             return Long.parseLong(ack.get(8));
         }
+
+        private ForwardedRuns asForwarded() {
+            return ForwardedRuns.newBuilder()
+                    .setAccount(StreamLog.ACCOUNT)
+                    .setStream(StreamLog.STREAM)
+                    .setConsumer(consumer())
+                    .addRuns(ForwardedRun.newBuilder()
+                            .setFirst(sequence())
+                            .setLast(sequence())
+                            .setLastConsumerSeq(consumerSequence())
+                            .setDeliveries((int) deliveries()))
+                    .build();
+        }
     }
 
     /** Begins the present term of the log. */
     public JetStreamLeader(StreamLog log, Consumer<Sent> clients) {
-        this(log, clients, new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE));
+        this(log, clients, List.of());
+    }
+
+    /** @param forwarded the deliveries of earlier leaders that the surviving nodes remember */
+    public JetStreamLeader(StreamLog log, Consumer<Sent> clients, List<Sent> forwarded) {
+        this(
+                log,
+                clients,
+                new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE),
+                forwarded);
     }
 
     /** @param dispatchers of that term, which have not begun */
     public JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers) {
+        this(log, clients, dispatchers, List.of());
+    }
+
+    private JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers, List<Sent> forwarded) {
+        this.forwarded = forwarded.stream().map(Sent::asForwarded).toList();
         this.log = log;
         this.clients = clients;
         this.dispatchers = dispatchers;
@@ -177,7 +207,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private void perform(Effect effect) {
         DispatcherEffects.follow(effect, dispatchers);
         if (effect instanceof Effect.TermBegun begun) {
-            consumers.begin(begun.deliveredUntilNanos());
+            consumers.begin(begun.deliveredUntilNanos(), forwarded);
         } else if (effect instanceof Effect.JetStreamMemberChanged changed) {
             consumers.onMember(changed.consumer(), changed.member(), changed.isCreated());
         } else if (effect instanceof Effect.JetStreamMemberLeft left) {
@@ -214,8 +244,8 @@ public final class JetStreamLeader implements JetStreamSink {
         unsent = 0;
     }
 
-    public void onHandOver() {
-        consumers.onHandOver();
+    public void setHandingOver(boolean isOn) {
+        dispatchers.setHandingOver(isOn);
     }
 
     public void onShutdown() {

@@ -130,7 +130,7 @@ class KeyOrderTest extends JetStreamConsumerFixture {
         pull("i", batch(3));
         assertThat(deliveredAfter(0)).containsExactly("2 x1", "6 x1", "7 x1");
 
-        leader.onHandOver();
+        leader.setHandingOver(true);
         commit();
         failOver();
         pull("i", batch(2));

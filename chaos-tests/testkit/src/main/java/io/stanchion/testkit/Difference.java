@@ -337,9 +337,15 @@ public enum Difference {
     REDELIVERY_AFTER_FAILOVER(
             Area.CONSUMERS,
             "Replicates each delivery before it sends the message.",
-            "Records deliveries afterwards. So [after a leader change](jetstream.md#redelivery-after-a-leader-change), a delivery count"
-                    + " can be too high, and the consumer sequence can have a gap.",
+            "Records deliveries afterwards. So [after a crash of the leader](jetstream.md#redelivery-after-a-leader-change), a delivery count"
+                    + " can be too high, and the consumer sequence can have a gap. The last 50 ms of deliveries to that node's own clients can be"
+                    + " repeated before their ack wait ends.",
             "A delivery does not wait for an fsync."),
+    DELIVERY_IN_DOUBT(
+            Area.CONSUMERS,
+            "Treats a delivery that was lost with a crashed leader like any other.",
+            "Does not count a delivery that may have been lost against `max_deliver`. With the ack policy `all`, repeats it before any newer message.",
+            "Otherwise a message that no client has seen could be used up or acknowledged."),
     CONSUMER_EXTENSIONS(
             Area.CONSUMERS,
             "Stores metadata that begins with `stanchion.`, and ignores it.",

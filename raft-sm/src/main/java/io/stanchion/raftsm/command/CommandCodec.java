@@ -50,7 +50,9 @@ final class CommandCodec {
             case CLOSE_SUBSCRIPTION -> closeSubscription(proto.getCloseSubscription());
             case PROGRESS ->
                 new ReportProgress(
-                        proto.getProgress().getTerm(), proto.getProgress().getConsumersList());
+                        proto.getProgress().getTerm(),
+                        proto.getProgress().getConsumersList(),
+                        proto.getProgress().getArrivedUntilNanos());
             case DEAD_LETTERS -> DeadLetter.from(proto.getDeadLetters());
             case RESEND -> new Resend(proto.getResend());
             case HEARTBEAT -> heartbeat(proto.getHeartbeat());

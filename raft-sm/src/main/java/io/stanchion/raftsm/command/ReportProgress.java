@@ -26,8 +26,9 @@ import java.util.List;
  * @param term of the reporting leader. The command has no effect if it is appended in a later term, whose leader has
  *     newer state
  * @param consumers the consumers that have changed. A consumer that was deleted meanwhile is ignored
+ * @param arrivedUntilNanos the next leader need not repeat the deliveries before this time; 0 unless a handover follows
  */
-record ReportProgress(long term, List<ConsumerProgress> consumers) implements Command {
+record ReportProgress(long term, List<ConsumerProgress> consumers, long arrivedUntilNanos) implements Command {
     static String check(ReportProgressProto proto) {
         for (ConsumerProgress consumer : proto.getConsumersList()) {
             String problem = check(consumer);
@@ -98,6 +99,9 @@ record ReportProgress(long term, List<ConsumerProgress> consumers) implements Co
             return consumers.stream().anyMatch(ConsumerProgress::hasJetStream)
                     ? CommandResult.refused(Refusal.Code.NO_LEADER)
                     : CommandResult.NOTHING;
+        }
+        if (arrivedUntilNanos > 0) {
+            state.onDeliveriesArrived(Math.min(arrivedUntilNanos, context.timeNanos()));
         }
         EffectCollector out = state.effectCollector(context.term(), context.timeNanos());
         for (ConsumerProgress report : consumers) {

@@ -40,6 +40,7 @@ public final class DirtyConsumers {
     private final Set<Long> withPausedDeadLetters = new HashSet<>();
 
     private boolean isBlockedOnReservation;
+    private boolean isPrompt;
     private long lastChange;
 
     /** The consumers of one account that have changed since their last report. Never empty. */
@@ -69,6 +70,17 @@ public final class DirtyConsumers {
     void addUrgent(Dispatcher consumer) {
         isBlockedOnReservation = true;
         add(consumer);
+    }
+
+    /** Marks a consumer as changed, with a change that should not wait for the next periodic report. */
+    void addPrompt(Dispatcher consumer) {
+        isPrompt = true;
+        add(consumer);
+    }
+
+    /** Whether such a change is unreported. */
+    public boolean isPrompt() {
+        return isPrompt;
     }
 
     /** This consumer is gone. */
@@ -124,6 +136,7 @@ public final class DirtyConsumers {
      */
     public ReportProgressProto next() {
         isBlockedOnReservation = false;
+        isPrompt = false;
         ReportProgressProto.Builder report = ReportProgressProto.newBuilder().setTerm(term);
         int bytes = 0;
         while (!unreported.isEmpty() && bytes < REPORT_BYTES_MAX) {

@@ -60,6 +60,9 @@ final class Dispatcher {
     /** Whether the redeliveries and timers from the beginning of the term still wait for a turn. */
     boolean needsTakeOver;
 
+    /** See {@link Dispatchers#setHandingOver}. */
+    boolean isHandingOver;
+
     /** While it is paused, no subscription counts as started. */
     private boolean isPaused;
 
@@ -465,7 +468,15 @@ final class Dispatcher {
     }
 
     private long nextReservedSequence() {
-        return isOffline() ? reservation.last() : reservation.next(nextNew() - 1, credit());
+        if (isOffline()) {
+            return reservation.last();
+        }
+        return isHandingOver ? reservation.release(nextNew() - 1) : reservation.next(nextNew() - 1, credit());
+    }
+
+    /** Whether subscribers may get new messages without another report. */
+    boolean hasReservation() {
+        return !isOffline() && reservation.last() >= nextNew();
     }
 
     /** Whether only the offline record of a durable is there. */

@@ -12,6 +12,7 @@ import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.MemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,10 @@ public final class Dispatchers {
 
     private boolean isActive;
     private long deliveredUntilNanos;
+    private boolean isHandingOver;
+
+    /** The time of the last {@link #markArrived}. */
+    private long arrivedUntilNanos;
 
     /** The consumers that only JetStream uses. They are not in the lists for monitoring. */
     private int withoutSubscriptions;
@@ -168,6 +174,43 @@ public final class Dispatchers {
             dirtyConsumers.add(consumer);
         }
         all.forEach(PushMember::armTimer);
+    }
+
+    // The planned end of a term
+
+    /** During a handover, reports give up the reservations, so no new message is delivered. Acks still count. */
+    public void setHandingOver(boolean isOn) {
+        isHandingOver = isOn;
+        for (Dispatcher consumer : List.copyOf(consumers.values())) {
+            consumer.isHandingOver = isOn;
+            if (isOn && consumer.hasReservation()) {
+                dirtyConsumers.add(consumer);
+            }
+            turns.serve(consumer);
+        }
+    }
+
+    /**
+     * Returns a time before which all deliveries may count as arrived, once their nodes have confirmed them. The recent deliveries of a subscription
+     * that may still lack them are dated after that time, so that the next leader repeats them.
+     */
+    public long markArrived(LongPredicate isAllSent) {
+        long now = logNanos.getAsLong();
+        long since = Math.max(arrivedUntilNanos, now - PendingMessages.IN_FLIGHT_NANOS);
+        for (PushMember member : List.copyOf(members.values())) {
+            if (member.isStarted() && !member.pending.isEmpty() && !isAllSent.test(member.id())) {
+                isolation.run(member.id(), () -> {
+                    member.restartAckWaitsSince(since, now);
+                    dirtyConsumers.add(member.consumer);
+                });
+            }
+        }
+        arrivedUntilNanos = now;
+        return now;
+    }
+
+    public boolean isEmpty() {
+        return consumers.isEmpty();
     }
 
     // Effects of applied entries
@@ -376,6 +419,7 @@ public final class Dispatchers {
         Dispatcher consumer = consumers.computeIfAbsent(state.id(), id -> {
             Dispatcher created =
                     new Dispatcher(term, logNanos, sink, limit, channel, state, newPendingCharge(state.owner()));
+            created.isHandingOver = isHandingOver;
             channel.consumers.put(id, created);
             return created;
         });
@@ -510,7 +554,7 @@ public final class Dispatchers {
     void assignNew(Dispatcher consumer) {
         takeOver(consumer);
         boolean isMoved = consumer.deliverNew();
-        if (consumer.isBlockedOnReservation()) {
+        if (!isHandingOver && consumer.isBlockedOnReservation()) {
             consumer.markBlockedOnReservation();
             dirtyConsumers.addUrgent(consumer);
         } else if (isMoved) {

@@ -356,4 +356,14 @@ public final class PullMember extends Member {
     public void markUrgent() {
         all.dirtyConsumers().addUrgent(consumer);
     }
+
+    /** Asks for a report at once, unless another consumer has just done so. Nobody waits for it. */
+    public void markPrompt() {
+        all.dirtyConsumers().addPrompt(consumer);
+    }
+
+    /** See {@link Dispatchers#setHandingOver}. */
+    public boolean isHandingOver() {
+        return consumer.isHandingOver;
+    }
 }

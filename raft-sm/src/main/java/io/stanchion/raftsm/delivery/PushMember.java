@@ -98,6 +98,16 @@ final class PushMember extends Member {
         return range.deadlineNanos() - state.ackWaitNanos();
     }
 
+    /** Dates the messages that this leader has assigned since a time to the present. */
+    void restartAckWaitsSince(long sinceNanos, long nowNanos) {
+        for (Range range : pending.ranges()) {
+            if (range.term() == consumer.term && !range.isExhausted() && assignedNanos(range) >= sinceNanos) {
+                pending.remove(range.first(), range.last());
+                pending.add(range.withDeadline(deadline(nowNanos)));
+            }
+        }
+    }
+
     @Override
     List<Range> asReported(List<Range> ranges) {
         return delayed == null

@@ -31,7 +31,10 @@ final class MachineHeader extends StoredRow {
     /** Term of the last entry. */
     long lastTerm;
 
-    /** The time of the last entry of the last term in which messages were delivered. */
+    /**
+     * The time of the last entry of the last term in which messages were delivered. Deliveries shortly before it may have been lost. A planned
+     * handover moves it ahead, so that they count as arrived.
+     */
     long deliveredUntilNanos;
 
     /** The total time without a leader, between terms. A step back counts as negative. */
@@ -87,7 +90,7 @@ final class MachineHeader extends StoredRow {
         long now = Math.max(mayGoBack ? 0 : clockNanos, Math.min(nanos, CLOCK_MAX));
         if (term != lastTerm) {
             if (lastTerm == deliveringTerm) {
-                deliveredUntilNanos = clockNanos;
+                deliveredUntilNanos = Math.max(deliveredUntilNanos, clockNanos);
             }
             deliveredUntilNanos += Math.min(0, now - clockNanos);
             leaderlessNanos += lastTerm == 0 ? 0 : now - clockNanos;

@@ -9,6 +9,7 @@ import io.stanchion.proto.record.SessionRecord;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.effect.Effect.ChannelCreated;
 import io.stanchion.raftsm.effect.Effect.ChannelDeleted;
 import io.stanchion.raftsm.effect.Effect.MessagesExpire;
@@ -339,6 +340,12 @@ public final class MachineState {
             out.add(new MessagesExpire());
         }
         return out;
+    }
+
+    /** The deliveries before this time are not in flight any more. */
+    public void onDeliveriesArrived(long untilNanos) {
+        header.deliveredUntilNanos = Math.max(header.deliveredUntilNanos, untilNanos + PendingMessages.IN_FLIGHT_NANOS);
+        header.changed();
     }
 
     // The wait for an import

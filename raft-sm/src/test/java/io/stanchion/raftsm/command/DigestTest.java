@@ -64,7 +64,8 @@ class DigestTest {
                         .addMembers(MemberProgress.newBuilder()
                                 .setSubscription(1)
                                 .addAllPending(List.of(2L, 0L, 30L, 0L, 1L, 0L)))
-                        .build())));
+                        .build()),
+                0));
     }
 
     private static ChannelAppend publish(String text) {

@@ -68,6 +68,11 @@ final class JetStreamSimulation {
     /** Acks whose commit is not confirmed. Their gateway sends them to the next leader. */
     private final List<Acks> uncommitted = new ArrayList<>();
 
+    /** Whether the node of the clients survives the leaders. Then it tells them what it has passed on. */
+    private final boolean isOnFollower;
+
+    private final List<Sent> forwarded = new ArrayList<>();
+
     private JetStreamLeader leader;
     private @Nullable Consumer<Boolean> report;
     private int consumersCreated;
@@ -109,6 +114,9 @@ final class JetStreamSimulation {
         /** The deleted stream had a consumer with this name, so the next leader ignores acks beyond its position, and delivers again. */
         boolean isRestored;
 
+        /** Until when each message must not come again. */
+        final Map<Long, Long> leases = new TreeMap<>();
+
         final Set<Long> received = new HashSet<>();
         final Set<Long> confirmed = new HashSet<>();
         final List<Long> unacknowledged = new ArrayList<>();
@@ -136,6 +144,7 @@ final class JetStreamSimulation {
 
     JetStreamSimulation(long seed) {
         random = new SplittableRandom(seed);
+        isOnFollower = seed % 2 == 0;
         log = new StreamLog(random.split());
         retention = pick(List.of(Retention.LIMITS, Retention.LIMITS, Retention.INTEREST, Retention.WORKQUEUE));
         leader = new JetStreamLeader(log, this::receive);
@@ -334,6 +343,7 @@ final class JetStreamSimulation {
             if (random.nextInt(5) > 0) {
                 acknowledge(client, sequence);
             } else {
+                client.leases.remove(sequence);
                 ConsumerAck.Builder ack = ConsumerAck.newBuilder()
                         .setKind(pick(List.of(ConsumerAck.Kind.NAK, ConsumerAck.Kind.PROGRESS)))
                         .setStreamSeq(sequence)
@@ -437,11 +447,12 @@ final class JetStreamSimulation {
             report = null;
             log.term++;
             if (random.nextInt(4) == 0) { // the new term sets the clock back
+                clients.values().forEach(client -> client.leases.clear());
                 long stepNanos = random.nextLong(log.nowNanos / 2);
                 boolean isAnyPaused = clients.values().stream().anyMatch(client -> client.pausedUntilNanos != 0);
                 log.nowNanos -= isAnyPaused ? 0 : stepNanos; // a pause would outlast the simulation
             }
-            leader = new JetStreamLeader(log, this::receive);
+            leader = new JetStreamLeader(log, this::receive, forwarded);
             if (random.nextBoolean()) { // the stream changes while all consumers are deferred
                 publish();
                 deleteMessages();
@@ -462,6 +473,10 @@ final class JetStreamSimulation {
         assertThat(sent.subject()).isEqualTo(message.subject());
         if (!client.received.contains(sequence)) {
             checkIsSelected(client, sent, message);
+        }
+        if (isOnFollower) {
+            forwarded.add(sent);
+            checkLease(client, sent);
         }
         receivedByAny.add(sequence);
         client.unreported.put(sequence, log.term);
@@ -493,6 +508,13 @@ final class JetStreamSimulation {
         client.term = log.term;
         if (client.hasAcks()) {
             client.unacknowledged.add(sequence);
+        }
+    }
+
+    private void checkLease(Client client, Sent sent) {
+        Long until = client.leases.put(sent.sequence(), log.nowNanos + ACK_WAIT_NANOS);
+        if (until != null && client.hasAcks() && !client.isReset && !client.isRestored) {
+            assertThat(log.nowNanos).as("%s follows the ack wait", sent).isGreaterThanOrEqualTo(until);
         }
     }
 

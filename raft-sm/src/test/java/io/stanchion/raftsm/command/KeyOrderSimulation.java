@@ -83,7 +83,7 @@ final class KeyOrderSimulation {
             } else if (choice < 8) {
                 delete();
             } else if (choice < 9) {
-                leader.onHandOver();
+                leader.setHandingOver(random.nextBoolean());
             } else if (choice < 20) {
                 pull();
             } else if (choice < 35) {
@@ -94,6 +94,7 @@ final class KeyOrderSimulation {
                 work();
             }
         }
+        leader.setHandingOver(false);
         finish();
         return log.recorded;
     }

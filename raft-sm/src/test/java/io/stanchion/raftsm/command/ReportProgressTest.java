@@ -71,14 +71,15 @@ final class ReportProgressTest {
                         .addMembers(MemberProgress.newBuilder()
                                 .setSubscription(subscription)
                                 .addAllPending(RangeCodec.encode(left.ranges())))
-                        .build()));
+                        .build()),
+                0);
     }
 
     @Test
     void shouldSayThatAMovedGroupWouldHaveContinuedWithItsPrefetchedMessages() {
         ConsumerProgress.Builder prefetched = report(TERM, 4, 2, 1).consumers().get(0).toBuilder()
                 .addAllUndelivered(SequenceRanges.of(2, 4).toPairs());
-        apply(new ReportProgress(TERM, List.of(prefetched.build())));
+        apply(new ReportProgress(TERM, List.of(prefetched.build()), 0));
 
         CommandResult moved = new MoveDurable("orders", new ConsumerName("", "d", "g"), 1, 0, 0, 0)
                 .apply(new EntryMetadata(TERM, ++index, state.advanceClock(TERM, index)), state);
@@ -102,7 +103,7 @@ final class ReportProgressTest {
     void shouldKeepPrefetchedMessagesUnsettledUntilTheyAreAcknowledged() {
         ConsumerProgress.Builder prefetched = report(TERM, 4, 2, 1).consumers().get(0).toBuilder()
                 .addAllUndelivered(SequenceRanges.of(3, 4).toPairs());
-        apply(new ReportProgress(TERM, List.of(prefetched.build())));
+        apply(new ReportProgress(TERM, List.of(prefetched.build()), 0));
         apply(new Ack("ack.2", SequenceRanges.of(3, 3)));
 
         assertThat(group().isUnsettled(3)).isFalse();
@@ -206,7 +207,8 @@ final class ReportProgressTest {
                         .setConsumer(1)
                         .setLastSent(1)
                         .setReservedSequence(2)
-                        .build())));
+                        .build()),
+                0));
         apply(new Ack("ack.2", SequenceRanges.of(4, 4)));
 
         assertThat(group().lastSent()).isEqualTo(2);

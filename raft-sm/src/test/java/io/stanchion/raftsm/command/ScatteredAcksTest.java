@@ -351,7 +351,7 @@ final class ScatteredAcksTest {
 
     private void commit(ReportProgressProto report) {
         assertThat(ReportProgress.check(report)).isEmpty();
-        apply(new ReportProgress(term, report.getConsumersList()));
+        apply(new ReportProgress(term, report.getConsumersList(), 0));
         leader.onReported(report);
     }
 

@@ -243,7 +243,7 @@ final class Scenario {
 
     private void report() {
         ReportProgressProto report = leader.dirtyConsumers().next();
-        apply(new ReportProgress(report.getTerm(), report.getConsumersList()), new ArrayList<>());
+        apply(new ReportProgress(report.getTerm(), report.getConsumersList(), 0), new ArrayList<>());
         leader.onReported(report);
     }
 

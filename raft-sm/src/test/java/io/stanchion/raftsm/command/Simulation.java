@@ -127,7 +127,7 @@ final class Simulation {
     private void report(boolean isLost) {
         if (deliveries.hasChanges()) {
             Deliveries.Report report = deliveries.new Report();
-            ReportProgress progress = new ReportProgress(term, report.proto.getConsumersList());
+            ReportProgress progress = new ReportProgress(term, report.proto.getConsumersList(), 0);
             if (isLost) {
                 change();
                 submit(List.of(progress));

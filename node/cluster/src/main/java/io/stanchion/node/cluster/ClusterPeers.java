@@ -10,6 +10,7 @@ import io.stanchion.node.calls.LeaderCallTransport;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.peer.AdminCalls;
+import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.node.peer.LocalIdentity;
 import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.node.peer.MeshFrameSender;
@@ -314,6 +315,10 @@ public final class ClusterPeers
     /** What the nodes tell each other for their links to other servers. */
     public NodeMetadata facts() {
         return mesh.facts();
+    }
+
+    public ForwardedDeliveries forwarded() {
+        return mesh.forwarded();
     }
 
     public int connectedPeers() {

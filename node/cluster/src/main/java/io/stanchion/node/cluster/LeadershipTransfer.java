@@ -99,7 +99,13 @@ final class LeadershipTransfer {
         if (RatisAdminClient.leading(node).getRaftConf().getCurrentPeers().size() > 1) {
             transfer("");
         } else {
-            RatisAdminClient.await(request(null), transferMillis(), "this node did not step down in time");
+            Runnable resume = node.prepareHandover();
+            try {
+                RatisAdminClient.await(request(null), transferMillis(), "this node did not step down in time");
+            } catch (IOException | RuntimeException e) {
+                resume.run();
+                throw e;
+            }
         }
     }
 
@@ -167,7 +173,13 @@ final class LeadershipTransfer {
 
     private void transferTo(RaftServer.Division running, RaftPeerId transferee) throws IOException {
         long began = System.nanoTime();
-        awaitTransferee(running, transferee, request(transferee));
+        Runnable resume = node.prepareHandover();
+        try {
+            awaitTransferee(running, transferee, request(transferee));
+        } catch (IOException | RuntimeException e) {
+            resume.run();
+            throw e;
+        }
         node.onLeadershipTransferred();
         log.info("transferred leadership to={} millis={}", transferee, (System.nanoTime() - began) / 1_000_000);
     }

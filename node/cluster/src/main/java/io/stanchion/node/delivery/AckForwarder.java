@@ -7,12 +7,15 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallForwarder;
+import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.node.peer.MeshFrameSender;
+import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.PrefetchFrame;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -34,6 +37,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     private final UncommittedAcks uncommitted;
     private final Function<String, MessageBus> clients;
     private final PrefetchBuffers prefetchBuffers;
+    private final ForwardedDeliveries forwarded;
     private final Timers timers;
 
     /**
@@ -44,17 +48,19 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     public AckForwarder(
             LeaderCallEndpoint endpoint,
             MeshFrameSender peers,
+            ForwardedDeliveries forwarded,
             Supplier<LeaderTermLifecycle> leadership,
             LongConsumer onNewTerm,
             Function<String, MessageBus> clients) {
         this.nodeId = endpoint.context().nodeId();
         this.calls = endpoint.forwarder();
         this.peers = peers;
+        this.forwarded = forwarded;
         this.leadership = leadership;
         this.onNewTerm = onNewTerm;
         this.clients = clients;
         this.timers = endpoint.context().timers();
-        this.prefetchBuffers = new PrefetchBuffers(clients, System::nanoTime);
+        this.prefetchBuffers = new PrefetchBuffers(clients, forwarded, System::nanoTime);
         this.uncommitted =
                 new UncommittedAcks(this, prefetchBuffers, endpoint.context().limitCounters());
     }
@@ -103,6 +109,14 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     public void onFrame(String peerId, MeshFrame frame) {
         switch (frame.getFrameCase()) {
             case ACKS_REQUEST -> answer(peerId, frame.getAcksRequest().getTerm());
+            case DELIVERY_BARRIER -> {
+                calls.enqueue(
+                        StanAcks.newBuilder()
+                                .setAnswersBarrier(frame.getDeliveryBarrier())
+                                .build(),
+                        () -> {});
+                calls.flush();
+            }
             case PREFETCH -> take(frame.getPrefetch());
             default -> throw new IllegalArgumentException("not about acks: " + frame.getFrameCase());
         }
@@ -117,9 +131,14 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
 
     /** Fence before answering: a leader that has all answers then knows that no earlier leader can reach clients. */
     private void answer(String leader, long term) {
+        forwarded.onNewTerm(term);
         onNewTerm.accept(term);
         prefetchBuffers.onNewTerm(term);
         calls.onLeaderAnnounced(leader, term);
+        List<ForwardedRuns> runs = forwarded.toProto();
+        if (!runs.isEmpty()) {
+            calls.enqueue(StanAcks.newBuilder().addAllForwarded(runs).build(), () -> {});
+        }
         uncommitted.answerNewLeader(term);
     }
 
@@ -134,6 +153,14 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
         asked.forEach(peerId -> peers.send(peerId, wanted));
         asked.add(nodeId);
         answer(nodeId, term);
+        return asked;
+    }
+
+    @Override
+    public Set<String> sendBarrier(long number) {
+        Set<String> asked = peers.connected();
+        MeshFrame barrier = MeshFrame.newBuilder().setDeliveryBarrier(number).build();
+        asked.forEach(peerId -> peers.send(peerId, barrier));
         return asked;
     }
 

@@ -9,6 +9,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.ConsumerIsolation;
@@ -83,6 +84,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     /** Requests for JetStream consumers that came before the term has begun. Their gateways limit them. */
     private final List<Runnable> early = new ArrayList<>();
+
+    /** What the nodes have told this leader before its term has begun. */
+    private final List<ForwardedRuns> forwarded = new ArrayList<>();
 
     private long deliveredUntilNanos;
 
@@ -226,7 +230,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     private void withJetStream(Consumer<JetStreamConsumers> action) {
         if (jetStream == null && jetStreamContext != null) {
             jetStream = newJetStream.apply(jetStreamContext);
-            jetStream.consumers().begin(deliveredUntilNanos);
+            jetStream.consumers().begin(deliveredUntilNanos, forwarded);
+            forwarded.clear();
         }
         if (jetStream != null) {
             action.accept(jetStream.consumers());
@@ -286,9 +291,27 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         while (!tasks.isEmpty()) {
             tasks.runSlice();
         }
-        if (jetStream != null) {
-            jetStream.consumers().onHandOver();
-        }
+    }
+
+    /** See {@link Dispatchers#setHandingOver}. */
+    void setHandingOver(boolean isOn) {
+        dispatchers.setHandingOver(isOn);
+    }
+
+    boolean hasConsumers() {
+        return !dispatchers.isEmpty();
+    }
+
+    /** Whether all that can be sent has left this thread, and no recall of a JetStream buffer is open. */
+    boolean isDrained() {
+        return loop.isIdle() && (jetStream == null || jetStream.recalls().nextDeadline() == DeadlineQueue.NONE);
+    }
+
+    /** See {@link Dispatchers#markArrived}. */
+    long markArrived() {
+        finishTasks();
+        return dispatchers.markArrived(
+                subscription -> stan.maySendAtOnce(subscription) && inboxes.isInCluster(subscription));
     }
 
     void endPulls() {
@@ -322,6 +345,9 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                     () -> dispatchers.onSubscribeAnswered(acks.getAnswered()));
             onCommitted.run();
             return;
+        }
+        if (!dispatchers.isActive()) {
+            forwarded.addAll(acks.getForwardedList());
         }
         WaitingAcks waiting = new WaitingAcks(acks.getAcksCount() + 1, onCommitted);
         for (AckProto ack : acks.getAcksList()) {

@@ -17,6 +17,9 @@ interface DeliveryGateways {
      */
     Set<String> ask(long term);
 
+    /** Like {@link #ask}. Each of the other gateways answers with this number when it has passed on all earlier deliveries. */
+    Set<String> sendBarrier(long number);
+
     /** The node ID of the gateway where a subscriber listens; null if that gateway cannot prefetch for it. */
     @Nullable
     String prefetchNode(Prefetcher.Target target);

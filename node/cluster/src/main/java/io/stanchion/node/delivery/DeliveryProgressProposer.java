@@ -61,6 +61,9 @@ final class DeliveryProgressProposer {
     /** The report in flight may still wait for other work to share its log entry. */
     private boolean mayBeDelayed;
 
+    /** Prompt reports are an interval apart, so they at most double the number of reports. */
+    private long nextPromptNanos;
+
     private long relaxNanos;
     private long dueNanos = DeadlineQueue.NONE;
 
@@ -71,6 +74,7 @@ final class DeliveryProgressProposer {
         this.proposer = proposer;
         this.clocks = clocks;
         this.relaxNanos = clocks.monotonicNanos();
+        this.nextPromptNanos = relaxNanos;
     }
 
     /** The dispatchers know these acks, so the next report contains them. */
@@ -152,6 +156,11 @@ final class DeliveryProgressProposer {
             // Never concurrently with a report, which would still list the messages as pending.
             isUnanswered = deadLetters.propose(() -> isUnanswered = false);
             isReportNext |= isUnanswered;
+        }
+        if (reports.isPrompt() && !reports.isEmpty() && now - nextPromptNanos >= 0) {
+            nextPromptNanos = now + INTERVAL_NANOS;
+            expedite();
+            dueNanos = now;
         }
         boolean isAwaited = isExpedited || reports.isBlockedOnReservation();
         if (!isUnanswered && isDue(now)) {

@@ -299,7 +299,7 @@ final class JetStreamEncoder {
             consumers.restartAckWait(key.member(), key.sequence(), hasStalled);
         }
 
-        /** The log then has a recent delivery, which a new leader repeats without counting a failure. */
+        /** The client may give up its pull meanwhile, so this delivery does not count as a failure. */
         @Override
         public void onStalled() {
             hasStalled = true;

@@ -76,6 +76,10 @@ final class LargeDeliveries {
         return !byTarget.isEmpty() && byTarget.containsKey(target);
     }
 
+    boolean isIdle() {
+        return byTarget.isEmpty();
+    }
+
     /** Starts a delivery to a target that is not busy. */
     void start(Object target, Owner owner, LargeMessage message, Receiver receiver) {
         int bytes = message.record().dataBytes();

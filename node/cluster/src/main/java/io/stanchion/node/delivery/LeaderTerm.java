@@ -1,8 +1,6 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Term;
-import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.effect.Effect.HeartbeatNow;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,18 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One term in which this node leads. It delivers messages, watches deadlines and sends heartbeats until it is closed. There is nothing to
- * save at the end: the next leader finds what it needs in the log and at the gateways.
+ * One term in which this node leads. It delivers messages, watches deadlines and sends heartbeats until it is closed. It can end at
+ * any moment: the next leader finds what it needs in the log and at the gateways. A {@link Handover} only removes doubt.
  *
  * <p>The thread {@code leader-term} executes {@link #run()} and owns all state. Other threads use {@link #submit} and the mailbox.
  */
 final class LeaderTerm implements Runnable {
-    /** Poll interval for backpressured subscribers. */
+    /** Poll interval for backpressured subscribers, and during a handover. */
     private static final long BACKPRESSURE_POLL_NANOS = 1_000_000L;
 
     private static final long SUBMIT_TIMEOUT_MILLIS = 50;
-    private static final CommandProto TICK =
-            CommandProto.newBuilder().setTick(TickProto.getDefaultInstance()).build();
     private static final Logger logger = LoggerFactory.getLogger(LeaderTerm.class);
 
     private final long term;
@@ -67,6 +62,10 @@ final class LeaderTerm implements Runnable {
     /** Gateways whose acks must arrive before this term begins. */
     private final Set<String> awaited = new HashSet<>();
 
+    /** Deliveries pause while there is any. Other threads add to it. */
+    private final Queue<Handover> handovers = new ConcurrentLinkedQueue<>();
+
+    private boolean isHandingOver;
     private volatile boolean closed;
 
     LeaderTerm(long term, LeaderSettings settings, LeaderContext context) {
@@ -125,6 +124,9 @@ final class LeaderTerm implements Runnable {
     void acknowledge(String nodeId, StanAcks acks, Runnable onCommitted) {
         post(() -> {
             deliveries.acknowledge(acks, onCommitted);
+            if (acks.getAnswersBarrier() != 0) {
+                handovers.forEach(handover -> handover.onBarrierAnswered(nodeId, acks.getAnswersBarrier()));
+            }
             if (acks.getAnswersTerm() == term && awaited.remove(nodeId) && awaited.isEmpty()) {
                 proposals.beginTermNow();
             }
@@ -137,28 +139,30 @@ final class LeaderTerm implements Runnable {
         return !closed;
     }
 
-    /** Completes when the log knows all that was delivered and acknowledged until now. Called from any thread. */
-    CompletableFuture<Void> report() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        post(() -> {
-            deliveries.finishTasks();
-            awaitReport(deliveries.reports().now(), done);
-        });
-        return done;
+    /** Pauses the deliveries until the term ends or the handover is canceled. Called from any thread. */
+    Handover beginHandover() {
+        Handover handover = new Handover(term, context, deliveries, proposer);
+        handovers.add(handover);
+        if (closed) {
+            handover.done().complete(null);
+        }
+        wake();
+        return handover;
     }
 
-    private void awaitReport(long then, CompletableFuture<Void> done) {
-        assert owner.isCurrent();
-        if (closed || done.isCancelled() || deliveries.reports().hasRecorded(then)) {
-            done.complete(null);
-        } else {
-            deliveries.reports().expedite();
-            proposer.propose(
-                    TICK,
-                    reply -> awaitReport(
-                            then,
-                            done)); // queued behind the report, so that this checks again after the report is committed
+    /** Called from any thread. */
+    void cancel(Handover handover) {
+        handovers.remove(handover);
+        wake();
+    }
+
+    private void proceedWithHandovers() {
+        List<Handover> present = List.copyOf(handovers);
+        if (isHandingOver == present.isEmpty()) {
+            isHandingOver = !isHandingOver;
+            deliveries.setHandingOver(isHandingOver);
         }
+        present.forEach(Handover::proceed);
     }
 
     /** Ends the term. Returns at once; the thread ends soon after. */
@@ -187,6 +191,7 @@ final class LeaderTerm implements Runnable {
             }
         } finally {
             closed = true;
+            handovers.forEach(handover -> handover.done().complete(null));
             deliveries.close();
             logger.info("STREAM: not leading any more, term={}", term);
         }
@@ -211,7 +216,12 @@ final class LeaderTerm implements Runnable {
         proposals.propose();
         channels.fire();
         boolean hasMore = heartbeats.ask();
-        return deliveries.runOnce() || hasMore || !effects.isEmpty() || !mailbox.isEmpty();
+        hasMore |= deliveries.runOnce();
+        if (isHandingOver || !handovers.isEmpty()) {
+            proceedWithHandovers();
+            hasMore |= !isHandingOver;
+        }
+        return hasMore || !effects.isEmpty() || !mailbox.isEmpty();
     }
 
     private boolean mayDeliver() {
@@ -266,7 +276,9 @@ final class LeaderTerm implements Runnable {
 
     private void awaitEffects() throws InterruptedException {
 
-        long sleepMax = deliveries.isAnyBackpressured() ? BACKPRESSURE_POLL_NANOS : sleepNanosMax;
+        boolean isPolling = deliveries.isAnyBackpressured()
+                || (isHandingOver && handovers.stream().anyMatch(Handover::isRunning));
+        long sleepMax = isPolling ? BACKPRESSURE_POLL_NANOS : sleepNanosMax;
         long wait = Math.min(sleepMax, nanosToNextTimer());
         @Nullable List<Effect> next = wait <= 0 ? null : effects.poll(wait);
         if (next != null) {

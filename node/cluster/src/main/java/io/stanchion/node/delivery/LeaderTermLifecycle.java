@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 /** Starts a {@link LeaderTerm} when this node becomes leader, and closes it when another node leads. */
 public final class LeaderTermLifecycle implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderTermLifecycle.class);
-    private static final long REPORT_MILLIS_MAX = 1_000;
+    private static final long END_PULLS_MILLIS_MAX = 1_000;
+    private static final long HANDOVER_MILLIS_MAX = 2_000;
     private static final long ANSWER_NANOS_MAX = 5_000_000_000L;
 
     private final LeaderContext context;
@@ -199,23 +200,24 @@ public final class LeaderTermLifecycle implements AutoCloseable {
     }
 
     /**
-     * Reports to the log what was delivered and acknowledged until now, if this node leads. Blocks until the report is committed, for one
-     * second at most.
+     * Pauses the deliveries and runs a {@link Handover}, if this node leads. Blocks for two seconds at most.
+     *
+     * @return resumes the deliveries, for the case that this node remains the leader
      */
-    public void report() {
+    public Runnable handOver() {
         LeaderTerm leading = current.get();
         if (leading == null) {
-            return;
+            return () -> {};
         }
-        CompletableFuture<Void> reported = leading.report();
+        Handover handover = leading.beginHandover();
         try {
-            reported.get(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            handover.done().get(HANDOVER_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            reported.cancel(false);
             log.warn("STREAM: the last acks may be lost: they were not committed in time");
         }
+        return () -> leading.cancel(handover);
     }
 
     /** Tells the clients of waiting pulls that this node stops, if it still leads. Blocks until that is sent, for one second at most. */
@@ -226,7 +228,7 @@ public final class LeaderTermLifecycle implements AutoCloseable {
                     deliveries.endPulls();
                     sent.countDown();
                 });
-        if (isLeading && !sent.await(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+        if (isLeading && !sent.await(END_PULLS_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
             log.debug("the waiting pulls were not ended in time");
         }
     }

@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
+import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.node.peer.MessageContents;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -48,6 +49,7 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
     private static final int MESSAGES_LOW = 16;
 
     private final Function<String, MessageBus> clients;
+    private final ForwardedDeliveries forwarded;
     private final LongSupplier nanoTime;
 
     /** By ack inbox, or by {@link PrefetchedDeliveries#keyOf}. */
@@ -67,7 +69,8 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
 
         volatile long heardNanos;
 
-        Entry(PrefetchFrame frame, MessageBus bus) {
+        Entry(PrefetchFrame frame, MessageBus bus, ForwardedDeliveries forwarded) {
+            String account = frame.getAccount();
             this.number = frame.getNumber();
             this.term = frame.getTerm();
             Subject inbox = Subject.of(frame.getInbox());
@@ -90,9 +93,13 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
                                 .message(0);
                 try {
                     // The subscriber may also have moved if its connection here is half-open.
-                    return (bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient))
+                    boolean isTaken = (bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient))
                             ? router.publishOnNode(delivery)
                             : bus.publish(delivery);
+                    if (isTaken) {
+                        forwarded.add(account, delivery);
+                    }
+                    return isTaken;
                 } finally {
                     delivery.content().release(); // a receiver that keeps the buffer has retained it
                 }
@@ -114,7 +121,8 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
      * @param clients returns the bus of an account
      * @param nanoTime a monotonic clock
      */
-    PrefetchBuffers(Function<String, MessageBus> clients, LongSupplier nanoTime) {
+    PrefetchBuffers(Function<String, MessageBus> clients, ForwardedDeliveries forwarded, LongSupplier nanoTime) {
+        this.forwarded = forwarded;
         this.clients = clients;
         this.nanoTime = nanoTime;
     }
@@ -153,7 +161,7 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
     private @Nullable Entry touch(PrefetchFrame frame, @Nullable Entry known, long nowNanos) {
         // A frame without messages may close a buffer that does not exist here.
         boolean isNew = (known == null || known.number < frame.getNumber()) && frame.getMessagesCount() > 0;
-        Entry entry = isNew ? new Entry(frame, clients.apply(frame.getAccount())) : known;
+        Entry entry = isNew ? new Entry(frame, clients.apply(frame.getAccount()), forwarded) : known;
         if (entry != null && entry.number == frame.getNumber()) {
             entry.heardNanos = nowNanos;
         }

@@ -130,6 +130,11 @@ final class SendLoop {
         return turns.runSlice();
     }
 
+    /** Whether no turn waits, and no large message is on its way. */
+    boolean isIdle() {
+        return turns.isEmpty() && large.isIdle() && mayDeliver();
+    }
+
     void close() {
         loader.close();
     }

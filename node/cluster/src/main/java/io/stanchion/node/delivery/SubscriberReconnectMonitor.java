@@ -129,6 +129,14 @@ final class SubscriberReconnectMonitor {
                         && router.isOnSeveralNodes(inboxState.inbox, inboxState.recipient));
     }
 
+    /** Whether the subscriber is a client of one of the nodes, and not of another NATS server. */
+    boolean isInCluster(long subscription) {
+        InboxState inboxState = inboxes.get(subscription);
+        return inboxState != null
+                && inboxState.bus instanceof Router router
+                && router.nodeOf(inboxState.inbox, inboxState.recipient, "") != null;
+    }
+
     /** Whether the connection to a {@link #isPresent present} subscriber can accept more messages. */
     boolean hasCredit(long subscription) {
         InboxState inboxState = inboxes.get(subscription);

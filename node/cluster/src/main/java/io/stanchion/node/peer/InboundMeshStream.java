@@ -144,6 +144,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
         switch (frame.getFrameCase()) {
             case INTEREST -> onInterest(from, frame.getInterest());
             case ACKS_REQUEST -> mesh.onAcks(this, from, frame);
+            case DELIVERY_BARRIER -> inboxes.addToAll(() -> mesh.onAcks(this, from, frame));
             case PREFETCH -> {
                 String account = frame.getPrefetch().getAccount();
                 inboxes.add(account.isEmpty() ? mesh.homeAccount() : account, () -> mesh.onAcks(this, from, frame));
@@ -273,15 +274,15 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
             end += routed.getLengths(i);
             ends[i] = end;
         }
-        mesh.routerOf(routed.getAccount())
-                .deliverFromPeer(
-                        new MessagePage(
-                                OutboundMeshStream.subject(routed.getSubject()),
-                                routed.getContent().toByteArray(),
-                                ends,
-                                new Term(routed.getGroup(), routed.getTerm()),
-                                recipientOf(routed)),
-                        routed.getInterestNanos());
+        MessagePage page = new MessagePage(
+                OutboundMeshStream.subject(routed.getSubject()),
+                routed.getContent().toByteArray(),
+                ends,
+                new Term(routed.getGroup(), routed.getTerm()),
+                recipientOf(routed));
+        Account account = mesh.accountOf(routed.getAccount());
+        account.router().deliverFromPeer(page, routed.getInterestNanos());
+        mesh.forwarded().add(account.name(), page);
     }
 
     private static @Nullable AuthorizedRecipient recipientOf(RoutedMessage routed) {
@@ -312,6 +313,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
         if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)) {
             account.router().deliverFromPeer(message, queueGroups, origin, routed.getInterestNanos());
         }
+        mesh.forwarded().add(account.name(), message);
     }
 
     @Override

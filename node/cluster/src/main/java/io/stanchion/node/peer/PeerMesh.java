@@ -7,7 +7,6 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.NextHop;
-import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.limit.LimitCounters;
@@ -61,6 +60,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Set<String> stopped = ConcurrentHashMap.newKeySet();
 
     private final PeerClocks clocks = new PeerClocks(System::nanoTime);
+    private final ForwardedDeliveries forwarded = new ForwardedDeliveries(System::nanoTime);
     private final LargeMessageMemory largeMessages;
     private final Lock telling = new ReentrantLock();
     private final Lock announcing = new ReentrantLock();
@@ -226,9 +226,8 @@ public final class PeerMesh implements AutoCloseable {
         return self;
     }
 
-    /** @param account empty for the global one */
-    Router routerOf(String account) {
-        return accountOf(account).router();
+    public ForwardedDeliveries forwarded() {
+        return forwarded;
     }
 
     Account accountOf(String name) {

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -78,6 +79,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     private final ReplicaReadiness readiness;
     private final AddressBook addresses = new AddressBook();
     private final AtomicLong leadershipTransfers = new AtomicLong();
+    private volatile Supplier<Runnable> handoverPreparation = () -> () -> {};
     private volatile boolean wasStarted;
     private volatile @Nullable RaftServer server;
     private volatile RaftServer.@Nullable Division division;
@@ -457,6 +459,16 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
         record Origin(ClientId client, RaftPeerId server, RaftGroupId group, long callId) {}
 
         CompletableFuture<RaftClientReply> send(RaftServer server, Origin origin) throws IOException;
+    }
+
+    /** @param preparation runs before each planned end of this node's leadership, and may block. Its result undoes it */
+    public void beforeHandover(Supplier<Runnable> preparation) {
+        handoverPreparation = preparation;
+    }
+
+    /** Returns what to run if this node remains the leader after all. */
+    public Runnable prepareHandover() {
+        return handoverPreparation.get();
     }
 
     public void onLeadershipTransferred() {

@@ -10,6 +10,7 @@ import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallTransport;
+import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -55,6 +56,7 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
     private final AckForwarder forwarder = new AckForwarder(
             new LeaderCallEndpoint(context, (gateway, acks, onCommitted) -> false, 0, 1),
             this,
+            new ForwardedDeliveries(() -> 0),
             () -> {
                 throw new AssertionError("this node does not lead");
             },

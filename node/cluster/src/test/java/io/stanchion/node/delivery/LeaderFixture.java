@@ -244,6 +244,11 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     }
 
     @Override
+    public Set<String> sendBarrier(long number) {
+        return Set.of();
+    }
+
+    @Override
     public Set<String> ask(long leading) {
         return keepers;
     }

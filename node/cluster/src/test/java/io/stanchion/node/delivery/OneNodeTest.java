@@ -451,6 +451,11 @@ class OneNodeTest {
 
     private final DeliveryGateways keepers = new DeliveryGateways() {
         @Override
+        public Set<String> sendBarrier(long number) {
+            return Set.of();
+        }
+
+        @Override
         public Set<String> ask(long leading) {
             return Set.of();
         }

@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.PrefetchedDeliveries.Release;
+import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -31,8 +32,8 @@ class PrefetchBuffersTest {
     private final Router home = new Router();
     private final Router billing = new Router();
     private final List<String> received = new ArrayList<>();
-    private final PrefetchBuffers prefetchBuffers =
-            new PrefetchBuffers(account -> account.isEmpty() ? home : billing, this::readClock);
+    private final PrefetchBuffers prefetchBuffers = new PrefetchBuffers(
+            account -> account.isEmpty() ? home : billing, new ForwardedDeliveries(() -> 0), this::readClock);
 
     /** Stands for another thread that runs at the next reading of the clock. */
     private Runnable interruption = () -> {};

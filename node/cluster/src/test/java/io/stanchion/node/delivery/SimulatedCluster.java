@@ -409,6 +409,11 @@ final class SimulatedCluster implements DeliveryGateways {
     }
 
     @Override
+    public Set<String> sendBarrier(long number) {
+        return Set.of();
+    }
+
+    @Override
     public Set<String> ask(long leading) {
         Node asking = leader;
         Set<String> asked = new LinkedHashSet<>();

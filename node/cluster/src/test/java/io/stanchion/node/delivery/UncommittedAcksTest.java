@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -28,7 +29,8 @@ class UncommittedAcksTest {
     private final List<Runnable> commits = new ArrayList<>();
     private boolean isLeaderKnown = true;
     private final Router router = new Router();
-    private final PrefetchBuffers prefetchBuffers = new PrefetchBuffers(account -> router, () -> 0);
+    private final PrefetchBuffers prefetchBuffers =
+            new PrefetchBuffers(account -> router, new ForwardedDeliveries(() -> 0), () -> 0);
     private final LimitCounters limitCounters = new LimitCounters();
     private final UncommittedAcks book = new UncommittedAcks(
             new UncommittedAcks.LeaderPath() {

@@ -49,6 +49,7 @@ final class DeliveryServices {
         this.acks = new AckForwarder(
                 calls,
                 node.peers(),
+                node.peers().forwarded(),
                 this::leadership,
                 term -> node.accounts().onNewTerm(Term.of(term)),
                 account -> busOf(node, paths, account));
@@ -64,6 +65,7 @@ final class DeliveryServices {
                 node.member().reports()::onLeaderFault,
                 node.config().memory());
         this.leadership = node.closeStack().add("leadership", new LeaderTermLifecycle(settings, context));
+        replica.raft().beforeHandover(leadership::handOver);
         node.peers().onAcks(acks::onFrame);
         node.peers().onLeaderFrames(calls::onFrame);
     }

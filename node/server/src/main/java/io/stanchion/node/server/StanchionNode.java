@@ -277,8 +277,8 @@ public final class StanchionNode implements AutoCloseable {
     }
 
     private void transferLeadership() {
-        clients.leadership().report();
         replica.group().transferLeadership();
+        clients.leadership().handOver(); // to its own next start, if no other node has taken over
     }
 
     private void onOpen() {
@@ -403,6 +403,9 @@ public final class StanchionNode implements AutoCloseable {
 
     private void resign() throws InterruptedException {
         member.announceStopping();
+        if (links.connected().isEmpty()) {
+            clients.leadership().handOver(); // before the connections close, which would lose deliveries
+        }
         clients.leadership().endPulls();
     }
 

@@ -309,7 +309,9 @@ class BridgeIT {
             client.store("open.v.b", "open.v.a", "open.v.a", "open.v.b", "open.v.a");
             client.api("STREAM.MSG.DELETE.V", "'seq':3").succeeds();
             client.api("STREAM.MSG.DELETE.open:kept", "'seq':3").succeeds();
-            client.ack(client.ask(next, "{'batch':2}").receives(1, 2).get(0), "+ACK");
+            List<JetStreamFrame> pulled = client.ask(next, "{'batch':2}").receives(1, 2);
+            client.ack(pulled.get(0), "+ACK");
+            client.ack(pulled.get(1), "-NAK");
 
             client.restartServer();
 

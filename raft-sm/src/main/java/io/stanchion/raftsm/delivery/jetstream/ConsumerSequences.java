@@ -62,6 +62,11 @@ final class ConsumerSequences {
         return reservation.reserve(last, demand);
     }
 
+    /** Like {@link #reserve}, for no further delivery. */
+    long release() {
+        return reservation.release(last);
+    }
+
     /** The log has this reserved sequence. The period begins at the end of a wait, so that the reservation also grows if commits are slow. */
     void onReserved(long reserved, long nowNanos) {
         reservation.extendTo(reserved);

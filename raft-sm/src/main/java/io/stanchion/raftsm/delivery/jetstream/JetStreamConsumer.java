@@ -8,13 +8,13 @@ import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ForwardedRun;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.SequenceInfo;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.LetterReferences;
-import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -170,18 +170,21 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         former.close();
     }
 
-    /** @param deliveredUntilNanos when an earlier leader was last known to be active */
-    void start(long deliveredUntilNanos) {
+    /** See {@link InheritedDeliveries#takeOver}. */
+    void start(long doubtSinceNanos, long begunNanos, List<ForwardedRun> forwarded) {
         member.serve(this);
         if (isNew) {
             cursor.requireCount();
         }
         deleted.dropBelow(member.firstStored());
+        if (!isNew && hasAcks()) {
+            new InheritedDeliveries(member, state, redeliveries, cursor, term)
+                    .takeOver(doubtSinceNanos, begunNanos, forwarded);
+        }
         if (order != null) {
             order.start(state.record().getProgress(), logNanos.getAsLong());
         }
-        long sinceNanos = order == null ? deliveredUntilNanos - PendingMessages.IN_FLIGHT_NANOS : Long.MAX_VALUE;
-        redeliveries.repeatDeliveriesSince(sinceNanos, logNanos.getAsLong());
+        redeliveries.takeOverExhausted(logNanos.getAsLong());
         onTimer();
     }
 
@@ -217,7 +220,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             push.configure(changed);
         }
         if (!config.getDeliverSubject().equals(former.getDeliverSubject())) {
-            redeliveries.repeatDeliveriesSince(Long.MIN_VALUE, logNanos.getAsLong());
+            redeliveries.repeat(range -> true);
         }
         activeNanos = logNanos.getAsLong();
         onTimer();
@@ -345,6 +348,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (order == null && !mayBeStale && member.inferDelivered(prefetch.onAck(last, now))) {
             cursor.verifyPending();
             cursor.requireCount(); // at once, because the filter may change
+            if (state.config().getMaxAckPending() == 1) {
+                redeliveries.repeat(range -> range.term() != term); // a later delivery shows that these have ended
+            }
         }
         long pendingBefore = member.pending().size();
         List<ConsumerAck> current = deadLetters.withoutStale(others);
@@ -441,10 +447,15 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         return firstDeliveries.floorOfUnordered(unacknowledged(), sequences.last());
     }
 
-    void onHandOver() {
+    /** Takes back all that could still be delivered, so that the next report reserves nothing. */
+    private void prepareHandover(long nowNanos) {
+        prefetch.recall(nowNanos);
         if (order != null) {
-            order.onHandOver(logNanos.getAsLong());
-            onChanged();
+            order.update(nowNanos);
+            order.onHandOver();
+        }
+        if (sequences.available() > 0 && !prefetch.isActive()) {
+            member.markChanged();
         }
     }
 
@@ -544,7 +555,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     void serve() {
         long now = touch();
         cursor.follow();
-        if (cursor.window().isCounted() && !isPaused) {
+        if (cursor.window().isCounted() && !isPaused && !member.isHandingOver()) {
             unacknowledgedSinceNanos = unacknowledged() == 0 ? now : unacknowledgedSinceNanos;
             if (!prefetch.tryTakeTurn(state, now)) {
                 sender.takeTurn(now);
@@ -618,6 +629,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     public void onChanged() {
         cursor.follow();
         long now = touch();
+        if (member.isHandingOver()) {
+            prepareHandover(now);
+        }
         prefetch.check(now);
         if (order != null) {
             order.update(now);
@@ -664,6 +678,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         if ((order == null ? cursor.window().count() == 0 : order.isDrained()) && redeliveries.firstDue() == null) {
             receivers.onDrained();
+        }
+        if (member.isHandingOver()) {
+            return;
         }
         if (order != null && order.needsTurn()) {
             sink.schedule(member.id());
@@ -720,7 +737,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         report.setJetStream(JetStreamProgress.newBuilder()
                 .setConsumerSeq(sequences.last())
-                .setReservedConsumerSeq(sequences.reserve(wanted, logNanos.getAsLong()))
+                .setReservedConsumerSeq(
+                        member.isHandingOver() && !prefetch.isActive()
+                                ? sequences.release()
+                                : sequences.reserve(wanted, logNanos.getAsLong()))
                 .setFloorConsumerSeq(floorConsumerSequence())
                 .setMaybeDelivered(sender.maybeDelivered())
                 .setDeliveredNanos(sender.deliveredNanos())
@@ -734,7 +754,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (order != null) {
             order.onReport(report.getJetStreamBuilder());
         }
-        redeliveries.addMergedTo(report.getJetStreamBuilder());
+        redeliveries.addTo(report.getJetStreamBuilder());
     }
 
     @Override

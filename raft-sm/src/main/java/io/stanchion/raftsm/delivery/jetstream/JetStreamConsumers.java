@@ -8,6 +8,8 @@ import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ForwardedRun;
+import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -71,7 +73,11 @@ public final class JetStreamConsumers {
 
     private final MatchListCache lists = new MatchListCache();
     private final DeferredConsumers deferred;
-    private long deliveredUntilNanos;
+    /** By account, stream and name, for the consumers that have not started yet. */
+    private final Map<List<String>, List<ForwardedRun>> forwarded = new HashMap<>();
+
+    private long doubtSinceNanos;
+    private long begunNanos;
 
     private record Suspended(long channelId, JetStreamMemberState state) {}
 
@@ -92,9 +98,20 @@ public final class JetStreamConsumers {
 
     // Effects of applied entries
 
-    /** @param earlierLeaderNanos when an earlier leader was last known to be active */
-    public void begin(long earlierLeaderNanos) {
-        deliveredUntilNanos = earlierLeaderNanos;
+    /**
+     * @param earlierLeaderNanos when an earlier leader was last known to be active
+     * @param ofNodes the deliveries of earlier leaders that the nodes have passed on
+     */
+    public void begin(long earlierLeaderNanos, List<ForwardedRuns> ofNodes) {
+        doubtSinceNanos = earlierLeaderNanos - PendingMessages.IN_FLIGHT_NANOS;
+        begunNanos = logNanos.getAsLong();
+        for (ForwardedRuns runs : ofNodes) {
+            forwarded
+                    .computeIfAbsent(
+                            List.of(runs.getAccount(), runs.getStream(), runs.getConsumer()),
+                            first -> new ArrayList<>())
+                    .addAll(runs.getRunsList());
+        }
     }
 
     /** @param isCreated whether the consumer is new, and not only new to this leader. If its name is in use, it results from a reset or a conversion */
@@ -175,7 +192,7 @@ public final class JetStreamConsumers {
         JetStreamConsumer successor = newConsumer(consumer, state, false);
         byId.put(state.id(), successor);
         new ConsumerAdvisories(sink, state).publish(Advisory.Kind.CONSUMER_CREATED);
-        successor.start(logNanos.getAsLong() + PendingMessages.IN_FLIGHT_NANOS); // no delivery was lost
+        successor.start(Long.MAX_VALUE, begunNanos, List.of()); // no delivery was lost
         if (settled.ranges() > 0) {
             successor.acknowledge(settled, List.of());
         }
@@ -215,7 +232,10 @@ public final class JetStreamConsumers {
 
     private void start(JetStreamConsumer demand) {
         byId.put(demand.state().id(), demand);
-        demand.start(deliveredUntilNanos);
+        JetStreamMemberState state = demand.state();
+        List<ForwardedRun> runs = forwarded.remove(
+                List.of(state.account(), state.stream(), state.record().getName()));
+        demand.start(doubtSinceNanos, begunNanos, runs == null ? List.of() : runs);
     }
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */
@@ -358,11 +378,6 @@ public final class JetStreamConsumers {
             demand.onFlowControl(request.getFlowControl(), request.getFlowControlAcked());
         }
         onReply.accept(ConsumerReply.newBuilder().setDeliveredUntil(until).build());
-    }
-
-    /** This node is about to pass its leadership on, after one more report. */
-    public void onHandOver() {
-        byId.keySet().forEach(member -> withMember(member, JetStreamConsumer::onHandOver));
     }
 
     /** Ends all waiting pulls, because this node stops and no other has taken over. */

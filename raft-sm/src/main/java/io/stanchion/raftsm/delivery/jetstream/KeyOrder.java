@@ -37,9 +37,6 @@ final class KeyOrder implements PendingMessages.Listener {
     /** Acks that were sent during an election get this long to arrive. */
     private static final long ACK_GRACE_NANOS = 5_000_000_000L;
 
-    /** Grants resume after this time if no other node has taken over. */
-    private static final long HAND_OVER_NANOS = 2_000_000_000L;
-
     private final PullMember member;
     private final PendingMessages pending;
     private final MessageSender.Parts parts;
@@ -53,9 +50,6 @@ final class KeyOrder implements PendingMessages.Listener {
     private long unreportedGrants;
     private long lastDelivered;
     private long activeMax;
-
-    /** The end of a hand-over; {@code Long.MAX_VALUE} if there is none. */
-    private long resumeNanos = Long.MAX_VALUE;
 
     /** The numbers of this leader's last report, and of its last report that the log has. At most one report is in flight. */
     private long writtenReport;
@@ -79,7 +73,7 @@ final class KeyOrder implements PendingMessages.Listener {
 
     /**
      * A client may be working on any message that an earlier leader has sent or granted. So these are not repeated before their ack wait has
-     * passed. They may not have arrived, so that attempt is no failure. Without a reserved consumer sequence, no grant was used.
+     * passed. A grant may not have been used, so that attempt is no failure. Without a reserved consumer sequence, no grant was used.
      */
     void start(JetStreamProgress reported, long nowNanos) {
         boolean mayHaveSent = reported.getReservedConsumerSeq() > reported.getConsumerSeq();
@@ -95,15 +89,13 @@ final class KeyOrder implements PendingMessages.Listener {
                 replace(range.withDeadline(GRANTED));
             } else if (Redeliveries.isOutstanding(range) && !range.isExhausted()) {
                 long grace = Math.min(ACK_GRACE_NANOS, parts.redeliveries().waitNanos(range.redeliveries()));
-                replace(range.withDeadline(Math.max(range.deadlineNanos(), nowNanos + grace))
-                        .withIgnoredAck());
+                replace(range.withDeadline(Math.max(range.deadlineNanos(), nowNanos + grace)));
             }
         }
     }
 
     /** Takes back the unused grants, so that their keys need not pause under the next leader. */
-    void onHandOver(long nowNanos) {
-        resumeNanos = nowNanos + HAND_OVER_NANOS;
+    void onHandOver() {
         while (granted > 0) {
             Range grant = requireNonNull(member.index().firstDueAfter(GRANTED - 1));
             if (isWaiting(grant)) {
@@ -195,11 +187,10 @@ final class KeyOrder implements PendingMessages.Listener {
     /** Must precede each decision. */
     void update(long nowNanos) {
         lookAhead.update(nowNanos);
-        resumeNanos = nowNanos >= resumeNanos ? Long.MAX_VALUE : resumeNanos;
     }
 
     long nextTimer() {
-        return Math.min(resumeNanos, lookAhead.nextTimer());
+        return lookAhead.nextTimer();
     }
 
     private long demand() {
@@ -226,7 +217,7 @@ final class KeyOrder implements PendingMessages.Listener {
     private boolean mayGrant() {
         boolean hasRoom =
                 active() == 0 || (active() < activeMax && member.rangeLimits().checkRoomForDelivery());
-        return resumeNanos == Long.MAX_VALUE
+        return !member.isHandingOver()
                 && granted < demand() + ahead()
                 && (parts.redeliveries().firstDue() != null || (hasRoom && hasReady()));
     }

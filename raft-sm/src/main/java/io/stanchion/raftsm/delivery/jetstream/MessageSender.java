@@ -33,6 +33,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private static final int READS_PER_LOAD = 16;
     private static final int PREFETCHED_BYTES_MAX = 4 * 1024;
 
+    /** A delivery after such a pause is reported at once. Its worker probably has long jobs, for which a repeat after a crash costs most. */
+    private static final long QUIET_NANOS = 250_000_000L;
+
     private final PullMember member;
     private final JetStreamSink sink;
     private final Parts parts;
@@ -48,6 +51,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     /** How many of the next messages an earlier leader may have delivered. */
     private long maybeDelivered;
+
+    /** With cumulative acks, the ack of a newer message would settle a delivery that was lost with its leader. So those in doubt come first. */
+    private boolean mustRepeatInDoubt;
 
     private long deliveredNanos;
 
@@ -97,6 +103,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         config = state.config();
         message = new OutgoingMessage(
                 state.stream(), state.channel(), state.record().getName());
+        mustRepeatInDoubt = !isCreated && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_ALL;
         skip(state);
         JetStreamProgress reported = state.record().getProgress();
         deliveredNanos = reported.getDeliveredNanos();
@@ -180,6 +187,11 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
                 : Math.min(parts.cursor.window().count(), window())
                         + (nextDue() == null ? 0 : member.pending().size());
         isStopped = !parts.receivers.begin(Math.min(available, parts.receivers.demand()), nowNanos);
+        if (mustRepeatInDoubt && !isStopped && available > 0) {
+            mustRepeatInDoubt = false;
+            parts.redeliveries.repeat(Range::hasIgnoredAck);
+        }
+        long deliveredBefore = deliveredNanos;
         for (int i = 0; i < TURN_READS_MAX && !isStopped && allowance() > 0; i++) {
             due = nextDue();
             if (due != null && parts.redeliveries.isUnverified(due)) {
@@ -191,6 +203,9 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
             } else {
                 break;
             }
+        }
+        if (deliveredNanos - deliveredBefore >= QUIET_NANOS && hasAcks() && order == null) {
+            member.markPrompt();
         }
         if (skipped.ranges() > 0 && member.pending().settle(skipped, member.rangeLimits()::maySplit) > 0) {
             member.markChanged();

@@ -13,6 +13,7 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A range with a term is outstanding: its last delivery has not ended. When it ends without an ack, it counts as a failure and the term
  * becomes 0. From its deadline on, the range waits for a client with the deadline {@link #DUE}, so the index has those ranges first, in
- * sequence order. A delivery that may have been lost with a leader does not count as a failure. Its range is due and keeps its term, which
+ * sequence order. A delivery that may have been lost with a leader does not count as a failure. When it is due, its range keeps its term, which
  * tells it from an {@link ScanRequest#isInferred inferred} one.
  */
 final class Redeliveries {
@@ -35,8 +36,11 @@ final class Redeliveries {
     /** Each exhausted message causes an advisory. The rest waits for the next step. */
     private static final int EXHAUSTED_PER_STEP_MAX = 1_024;
 
-    /** A subscriber would get a due message at once, before the gateways have sent their acks to the new leader. A pull follows the acks. */
-    private static final long RESENT_ACKS_NANOS = 1_000_000_000L;
+    /** One large message can wait for each connection. After a failover, further ones wait for their deadline. */
+    private static final int REPORTED_UNSENT_MAX = 16;
+
+    /** The time that the gateways need to send their acks to a new leader. */
+    static final long RESENT_ACKS_NANOS = 1_000_000_000L;
 
     private final PullMember member;
     private final PendingMessages pending;
@@ -117,8 +121,17 @@ final class Redeliveries {
         return later + Math.min(mergedMessages, exhausted.size() - later);
     }
 
-    void addMergedTo(JetStreamProgress.Builder report) {
+    void addTo(JetStreamProgress.Builder report) {
         report.setExhaustedMergedUntil(mergedUntil).setExhaustedMergedMessages(mergedMessages);
+        for (long next = pending.first();
+                next <= member.position() && report.getUnsentCount() < REPORTED_UNSENT_MAX;
+                next++) {
+            next = sink.firstUnsent(member.id(), SequenceSpan.of(next, member.position()));
+            if (next == 0) {
+                break;
+            }
+            report.addUnsent(next);
+        }
     }
 
     static boolean isOutstanding(Range range) {
@@ -282,6 +295,13 @@ final class Redeliveries {
         } else if (awaitsDeadLetter(range) || sink.firstUnsent(member.id(), SequenceSpan.of(sequence, sequence)) != 0) {
             return true; // no client has a delivery that could end
         }
+        if (isOutstanding(range)
+                && range.term() != term
+                && ack.getKind() == ConsumerAck.Kind.NAK
+                && ack.getDeliveries() > 0
+                && ack.getDeliveries() <= range.redeliveries()) {
+            return true; // a gateway repeats a NAK that the earlier leader has answered with a redelivery
+        }
         Range message = range.part(sequence, sequence);
         if (ack.getKind() == ConsumerAck.Kind.NAK) {
             long delay = JetStreamMemberState.duration(ack.getDelayNanos());
@@ -305,18 +325,27 @@ final class Redeliveries {
         return true;
     }
 
-    /** Makes the outstanding deliveries due that began at this time or later, because they may not have arrived. */
-    void repeatDeliveriesSince(long sinceNanos, long nowNanos) {
+    /** Makes some outstanding deliveries due without counting a failure, because they may not have arrived. */
+    void repeat(Predicate<Range> which) {
+        for (Range range : pending.ranges()) {
+            if (isOutstanding(range) && !range.isExhausted() && which.test(range)) {
+                pending.remove(range.first(), range.last());
+                pending.add(withoutFailure(range, DUE));
+                member.markChanged();
+            }
+        }
+        expireDueBeyondLimit();
+    }
+
+    /** Continues with the messages that an earlier leader has found exhausted. They are owed a dead letter, or the limit has changed. */
+    void takeOverExhausted(long nowNanos) {
         long dueNanos = member.hasSubscriber() ? nowNanos + RESENT_ACKS_NANOS : DUE;
         for (Range range : pending.ranges()) {
             if (awaitsDeadLetter(range)) {
                 member.markChanged();
-            } else if (range.isExhausted()
-                    || (isOutstanding(range)
-                            && range.deadlineNanos() - waitNanos(range.redeliveries()) >= sinceNanos)) {
+            } else if (range.isExhausted()) {
                 pending.remove(range.first(), range.last());
-                // A new leader must learn that a dead letter is owed.
-                if (!range.isExhausted() || !member.tryExhaust(range)) {
+                if (!member.tryExhaust(range)) {
                     pending.add(withoutFailure(range, dueNanos));
                 }
                 member.markChanged();

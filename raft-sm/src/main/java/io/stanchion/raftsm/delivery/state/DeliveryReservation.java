@@ -80,6 +80,12 @@ public final class DeliveryReservation {
         return next;
     }
 
+    /** Like {@link #reserve}, for no further message. */
+    public long release(long lastSent) {
+        ahead = 0;
+        return reserve(lastSent, 0);
+    }
+
     /**
      * Records that a member waits for the reservation. An earlier report in flight may unblock it before the next
      * report.

@@ -89,7 +89,7 @@ public final class PendingMessages {
      * @param redeliveries how often these messages were redelivered
      * @param failures how many deliveries were sent and never acknowledged
      * @param term term of the last delivery; 0 if they were never sent to the present subscriber, or so late that they may not have arrived
-     * @param hasIgnoredAck whether an ack for the last delivery was not recorded, so that it has not failed. Only the leader knows this
+     * @param hasIgnoredAck whether the last delivery does not count as failed: its ack was not recorded, or it may have been lost with a leader
      */
     public record Range(
             long first,

@@ -9,6 +9,9 @@ import java.util.List;
 public final class RangeCodec {
     private static final int NUMBERS_PER_RANGE = 6;
 
+    /** The bit above the redeliveries. */
+    private static final long IGNORED_ACK = 1L << 31;
+
     private RangeCodec() {}
 
     /** @param ranges in sequence order */
@@ -20,7 +23,9 @@ public final class RangeCodec {
             numbers.add(range.first() - last);
             numbers.add(range.last() - range.first());
             numbers.add(range.deadlineNanos() - deadline);
-            numbers.add((long) range.failures() << Integer.SIZE | Integer.toUnsignedLong(range.redeliveries()));
+            numbers.add((long) range.failures() << Integer.SIZE
+                    | (range.hasIgnoredAck() ? IGNORED_ACK : 0)
+                    | Integer.toUnsignedLong(range.redeliveries()));
             numbers.add(range.term());
             numbers.add(range.gaps());
             last = range.last();
@@ -41,7 +46,14 @@ public final class RangeCodec {
             long counts = numbers.get(i + 3);
             int failures = (int) (counts >> Integer.SIZE);
             ranges.add(new Range(
-                    first, last, numbers.get(i + 5), deadline, (int) counts, failures, numbers.get(i + 4), false));
+                    first,
+                    last,
+                    numbers.get(i + 5),
+                    deadline,
+                    (int) (counts & ~IGNORED_ACK),
+                    failures,
+                    numbers.get(i + 4),
+                    (counts & IGNORED_ACK) != 0));
         }
         return ranges;
     }

@@ -1,0 +1,125 @@
+package io.stanchion.raftsm.delivery.jetstream;
+
+import io.stanchion.proto.InternalStreams;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ForwardedRun;
+import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.raftsm.delivery.PullMember;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Takes over the outstanding deliveries of earlier leaders, when a consumer starts. Applications use the ack wait as a lease, so a delivery keeps
+ * its deadline. A delivery that may have been lost with its leader is <em>in doubt</em> ({@link Range#hasIgnoredAck}), and does not count against
+ * {@code max_deliver}. Owned by the leader's thread.
+ */
+record InheritedDeliveries(
+        PullMember member, JetStreamMemberState state, Redeliveries redeliveries, MatchCursor cursor, long term) {
+    /** A deadline that has passed longer than this before the term began was not missed because of an election. */
+    private static final long ELECTION_NANOS = 5_000_000_000L;
+
+    /**
+     * @param doubtSinceNanos earlier deliveries count as arrived
+     * @param begunNanos when this term has begun
+     * @param forwarded what the nodes have passed on to the clients of this consumer
+     */
+    void takeOver(long doubtSinceNanos, long begunNanos, List<ForwardedRun> forwarded) {
+        for (Range range : outstanding(0, Long.MAX_VALUE)) {
+            if (range.deadlineNanos() - redeliveries.waitNanos(range.redeliveries()) >= doubtSinceNanos) {
+                replace(range.withIgnoredAck());
+            }
+        }
+        // With order per key, the log has each delivery in advance, and the nodes cannot tell runs from the ends of a
+        // page.
+        boolean isOrdered = state.config().getOrderKeyCount() > 0;
+        List<Long> unsent = isOrdered ? List.of() : progress().getUnsentList();
+        unsent.forEach(sequence -> outstanding(sequence, sequence).forEach(range -> replace(range.withIgnoredAck())));
+        if (!isOrdered && state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
+            if (!member.isShared()) {
+                addUnreported(forwarded, begunNanos);
+            }
+            forwarded.forEach(this::confirm);
+        }
+        boolean hasLeases = hasLeases();
+        redeliveries.repeat(
+                range -> range.hasIgnoredAck() && (!hasLeases || unsent.stream().anyMatch(range.span()::contains)));
+        awaitResentAcks(begunNanos);
+    }
+
+    private JetStreamProgress progress() {
+        return state.record().getProgress();
+    }
+
+    /** An MQTT session or a source is the only reader of its consumer, and recognizes a repeat. Waiting would only stall that reader. */
+    private boolean hasLeases() {
+        return state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL
+                && !state.stream().equals(InternalStreams.MQTT_SESSIONS);
+    }
+
+    /** Adds the deliveries after the last report. Like an ack, a run proves nothing if it may belong to an earlier consumer with this name. */
+    private void addUnreported(List<ForwardedRun> forwarded, long begunNanos) {
+        List<ForwardedRun> unreported = forwarded.stream()
+                .filter(run -> run.getLastConsumerSeq() > progress().getConsumerSeq()
+                        && run.getLastConsumerSeq() <= progress().getReservedConsumerSeq()
+                        && run.getLast() > state.record().getStaleAcksUntil())
+                .sorted(Comparator.comparingLong(ForwardedRun::getLastConsumerSeq))
+                .toList();
+        if (member.inferDelivered(
+                unreported.stream().mapToLong(ForwardedRun::getLast).max().orElse(0))) {
+            cursor.verifyPending();
+            cursor.requireCount();
+            member.markChanged();
+        }
+        for (ForwardedRun run : unreported) {
+            for (Range known : member.pending().within(run.getFirst(), run.getLast())) {
+                if (!known.isExhausted() && member.rangeLimits().maySplit()) {
+                    replace(asDelivered(known, run.getDeliveries() - 1, begunNanos - run.getAgeNanos()));
+                }
+            }
+        }
+    }
+
+    /** The deliveries between the known one and this one have failed. So has the known one, unless it is in doubt or was counted already. */
+    private Range asDelivered(Range known, int redelivered, long sentNanos) {
+        boolean hasKnownFailed = Redeliveries.isOutstanding(known) && !known.hasIgnoredAck();
+        int failed = Math.max(0, redelivered - known.redeliveries() - (hasKnownFailed ? 0 : 1));
+        return redeliveries
+                .outstanding(known.span(), redelivered, known.failures() + failed, sentNanos)
+                .sent(Math.max(1, term - 1));
+    }
+
+    private void confirm(ForwardedRun run) {
+        for (Range range : outstanding(run.getFirst(), run.getLast())) {
+            if (range.hasIgnoredAck()
+                    && range.redeliveries() + 1 == run.getDeliveries()
+                    && member.rangeLimits().maySplit()) {
+                replace(range.sent(range.term()));
+            }
+        }
+    }
+
+    /** Acks and progress acks wait at the gateways during an election. They must arrive before their deadline ends the delivery. */
+    private void awaitResentAcks(long begunNanos) {
+        for (Range range : outstanding(0, Long.MAX_VALUE)) {
+            long earliest =
+                    begunNanos + Math.min(Redeliveries.RESENT_ACKS_NANOS, redeliveries.waitNanos(range.redeliveries()));
+            if (range.deadlineNanos() < earliest && range.deadlineNanos() > begunNanos - ELECTION_NANOS) {
+                replace(range.withDeadline(earliest));
+            }
+        }
+    }
+
+    private List<Range> outstanding(long first, long last) {
+        return member.pending().within(first, last).stream()
+                .filter(range -> Redeliveries.isOutstanding(range) && !range.isExhausted())
+                .toList();
+    }
+
+    private void replace(Range range) {
+        member.pending().remove(range.first(), range.last());
+        member.pending().add(range);
+        member.markChanged();
+    }
+}

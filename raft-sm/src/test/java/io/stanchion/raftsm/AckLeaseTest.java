@@ -1,0 +1,176 @@
+package io.stanchion.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.command.ReportProgressProto;
+import io.stanchion.proto.jetstream.ConsumerAck.Kind;
+import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A delivery stays with its worker for the ack wait, whatever happens to the leader. */
+final class AckLeaseTest extends JetStreamConsumerFixture {
+    private static final long WAIT = 60_000;
+
+    /** Matches the messages 2 and 4. */
+    private static ConsumerConfig.Builder jobs() {
+        return explicit().setAckWaitNanos(WAIT * MILLIS).setFilterSubject("s.b");
+    }
+
+    private List<String> deliveredAfter(long millis) {
+        return after(millis).stream()
+                .map(line -> line.replaceAll("^i | #.*", ""))
+                .toList();
+    }
+
+    private List<String> fetch(int messages) {
+        pull("i", batch(messages));
+        return deliveredAfter(0);
+    }
+
+    private void handOver() {
+        leader.setHandingOver(true);
+        commit();
+        log.nowNanos += 20 * MILLIS;
+        leader.apply(CommandProto.newBuilder()
+                .setProgress(ReportProgressProto.newBuilder().setTerm(log.term).setArrivedUntilNanos(log.nowNanos))
+                .build());
+        failOver();
+    }
+
+    @Test
+    void shouldKeepTheDeadlineThroughCrashesAndNotUseUpADeliveryInDoubt() {
+        create(jobs().setMaxDeliver(1));
+        fetch(2);
+        commit();
+        failOver();
+        after(10_000);
+        commit();
+        failOver();
+
+        assertThat(fetch(9)).isEmpty();
+        assertThat(deliveredAfter(WAIT - 10_001)).isEmpty();
+        assertThat(deliveredAfter(1)).containsExactly("2 x2", "4 x2");
+        assertThat(deliveredAfter(WAIT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountADeliveryThatIsKnownToHaveArrived(boolean isPlanned) {
+        create(jobs().setMaxDeliver(1));
+        fetch(2);
+        commit();
+        if (isPlanned) {
+            handOver();
+        } else {
+            failOverWithForwarded();
+        }
+
+        assertThat(fetch(9)).isEmpty();
+        assertThat(deliveredAfter(WAIT)).isEmpty();
+        assertThat(leader.info("C").getNumAckPending()).isZero();
+    }
+
+    @Test
+    void shouldLearnUnreportedDeliveriesFromTheNodeOfTheWorker() {
+        create(jobs());
+        fetch(2);
+        forwarded.remove(0); // lost with the leader
+        failOverWithForwarded();
+
+        assertThat(fetch(1)).containsExactly("2 x2");
+        ack(2);
+        assertThat(fetch(9)).isEmpty();
+        assertThat(deliveredAfter(WAIT)).containsExactly("4 x2");
+    }
+
+    @Test
+    void shouldKeepAnUnreportedRedeliveryForItsBackoffWhenItsNakIsRepeated() {
+        create(jobs().addBackoffNanos(WAIT * MILLIS).addBackoffNanos(2 * WAIT * MILLIS));
+        fetch(9);
+        ack(4);
+        commit();
+        answer(Kind.NAK, 2, 1, 1);
+        assertThat(deliveredAfter(0)).containsExactly("2 x2");
+        failOverWithForwarded();
+        answer(Kind.NAK, 2, 1, 1);
+
+        assertThat(fetch(9)).isEmpty();
+        assertThat(deliveredAfter(2 * WAIT - 1)).isEmpty();
+        assertThat(deliveredAfter(1)).containsExactly("2 x3");
+    }
+
+    @Test
+    void shouldWaitForAProgressAckThatWasSentDuringTheElection() {
+        create(jobs());
+        fetch(2);
+        commit();
+        log.nowNanos += (WAIT + 100) * MILLIS;
+        failOver();
+
+        assertThat(fetch(9)).isEmpty();
+        ack(Kind.PROGRESS, 2, 0);
+        assertThat(deliveredAfter(1_000)).containsExactly("4 x2");
+    }
+
+    @Test
+    void shouldSendAtOnceWhatHasNeverLeftTheOldLeader() {
+        create(jobs().setMaxDeliver(1));
+        fetch(2);
+        leader.unsent = 4;
+        handOver();
+
+        assertThat(fetch(9)).containsExactly("4 x2");
+    }
+
+    @Test
+    void shouldRepeatADeliveryInDoubtBeforeACumulativeAckCanCoverIt() {
+        create(jobs().setAckPolicy(AckPolicy.ACK_ALL));
+        fetch(2);
+        commit();
+        failOver();
+
+        assertThat(fetch(9)).isEmpty();
+        publish("s.b");
+        assertThat(deliveredAfter(0)).containsExactly("2 x2", "4 x2", "6 x1");
+    }
+
+    @Test
+    void shouldNotLetASourceWaitForADeliveryInDoubt() {
+        create(jobs().setAckPolicy(AckPolicy.ACK_FLOW_CONTROL).setDeliverSubject("i"));
+        after(0);
+        commit();
+        failOver();
+
+        assertThat(deliveredAfter(0)).containsSubsequence("2 x2", "4 x2");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACK_EXPLICIT", "ACK_ALL", "ACK_NONE"})
+    void shouldContinueWithoutARepeatOrAGapAfterAHandover(AckPolicy policy) {
+        create(jobs().setAckPolicy(policy).setDeliverSubject("i"));
+        assertThat(after(0)).hasSize(2);
+        leader.setHandingOver(true);
+        publish("s.b");
+        assertThat(after(0)).isEmpty();
+        handOver();
+
+        assertThat(after(0)).containsExactly("i 6 x1 #3 +0");
+    }
+
+    @Test
+    void shouldDeliverAgainWhenAHandoverHasFailed() {
+        create(jobs());
+        leader.setHandingOver(true);
+        assertThat(fetch(9)).isEmpty();
+        commit();
+        leader.setHandingOver(false);
+
+        assertThat(deliveredAfter(0)).containsExactly("2 x1", "4 x1");
+    }
+}
