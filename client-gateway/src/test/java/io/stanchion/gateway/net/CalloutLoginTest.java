@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
@@ -174,6 +176,26 @@ class CalloutLoginTest {
 
         spy.say("PUB marker 0\r\n\r\n");
         assertThat(spy.readLine()).isEqualTo("MSG marker 1 0");
+    }
+
+    @Test
+    void shouldPassRequestsThroughAServiceImport() throws Exception {
+        startWithService();
+        Import logins = new Import(
+                Import.Kind.SERVICE,
+                "OTHER",
+                Import.Kind.SERVICE.mapping("logins", "$SYS.REQ.USER.AUTH"),
+                Import.Responses.DEFAULT);
+        accounts.change("AUTH", new AccountLimitsAndImports(AccountLimitsAndImports.Limits.NONE, List.of(logins)));
+        List<Subject> replies = new CopyOnWriteArrayList<>();
+        accounts.named("OTHER")
+                .router()
+                .subscribe(
+                        Subject.of("logins"), null, SubscriptionScope.CLUSTER, message -> replies.add(message.reply()));
+
+        logIn(ANN);
+
+        assertThat(replies).singleElement().asString().startsWith("_R_.");
     }
 
     @Test

@@ -74,7 +74,7 @@ final class InboxResolver {
         boolean isReceived = !recipient.isPrivate()
                 || group.members().firstFor(recipient) != null
                 || Arrays.stream(interests.remote())
-                        .anyMatch(remote -> name.equals(remote.queueGroup()) && remote.receivesFor(recipient));
+                        .anyMatch(remote -> Objects.equals(name, remote.queueGroup()) && remote.receivesFor(recipient));
         return isReceived ? group.name() : null;
     }
 
