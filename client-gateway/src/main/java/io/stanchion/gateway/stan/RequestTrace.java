@@ -2,6 +2,7 @@ package io.stanchion.gateway.stan;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.service.ProtobufFieldReader;
@@ -58,6 +59,11 @@ final class RequestTrace implements Subscriber {
     @Override
     public Login login() {
         return served.login();
+    }
+
+    @Override
+    public boolean storesDeliveriesTo(Subject subject) {
+        return served.storesDeliveriesTo(subject);
     }
 
     @Override

@@ -57,6 +57,11 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
         }
 
         @Override
+        public boolean storesDeliveriesTo(Subject subject) {
+            return subscriber.storesDeliveriesTo(subject);
+        }
+
+        @Override
         public boolean isWritable() {
             return subscriber.isWritable();
         }
