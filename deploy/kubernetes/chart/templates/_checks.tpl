@@ -38,7 +38,7 @@
 {{- include "stan.checkLinks" . -}}
 {{- end -}}
 
-{{/* A node refuses to start with less heap than this. Other settings may make it ask for more. */}}
+{{/* A node lowers max_payload with less heap than this. Other settings may make it ask for more. */}}
 {{- define "stan.checkHeap" -}}
 {{- $payload := .Values.nats.limits.maxPayload | default 0 | toRawJson | trimAll "\"" | upper -}}
 {{- $unit := get (dict "K" 1000 "KB" 1024 "M" 1000000 "MB" 1048576) (regexFind "[A-Z]+" $payload) | default 1 -}}

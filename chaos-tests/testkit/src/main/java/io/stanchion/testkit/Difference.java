@@ -9,9 +9,29 @@ package io.stanchion.testkit;
 public enum Difference {
     MISSING_CLIENT_SETTINGS(
             Area.SETTINGS,
-            "Has `proxy_protocol`, trusted `proxies`, `no_header_support`, and `trusted_keys` in place of an operator.",
+            "Has trusted `proxies` with `proxy_required`, `no_header_support`, a `resolver` of type `cache`, and the flag `-test_reload`.",
             "Refuses to start with them, and says what to do instead.",
             "They are not implemented. Ignoring them would change who may connect."),
+    PROXY_HEADER_CHECKS(
+            Area.SETTINGS,
+            "Skips up to 64 KB of extensions in a PROXY header. With `handshake_first: true`, its first INFO has the `client_ip`.",
+            "Refuses malformed extensions, more than 4 KB of them, and port 0 in version 1. Sends `client_ip` in the INFO after the login.",
+            "Netty's decoder is stricter. A header takes memory before any login, and a connection does not wait for it."),
+    LOWERED_SIZES(
+            Area.SETTINGS,
+            "Takes up to 2 GB for `max_payload` and `max_control_line`.",
+            "Lowers `max_payload` to [what the heap holds](large-messages.md#heap), at most 64 MB, and `max_control_line` to 1 MB, and warns.",
+            "A message must not exhaust the memory of a node."),
+    QUOTED_SIZES(
+            Area.SETTINGS,
+            "Reads `1G` as a power of 1024 if it is a quoted size in the block `jetstream`.",
+            "Always reads `1G` as a power of 1000, and `1GB` as a power of 1024.",
+            "Quotes never change a value."),
+    DEFAULT_MAX_CONSUMERS(
+            Area.SETTINGS,
+            "Limits a stream to 1000 consumers if `default_max_consumers` is missing or 0.",
+            "Has no such limit then.",
+            "The memory of consumers has a limit of its own."),
     SETTINGS_WITHOUT_EFFECT(
             Area.SETTINGS,
             "Applies `server_metadata`, and the settings that tune its stores and routes, such as `sync_interval` and `unique_tag`.",
@@ -19,7 +39,7 @@ public enum Difference {
             "The store and the connections between nodes have another design."),
     MISSING_KEY_SETTINGS(
             Area.SETTINGS,
-            "Has `verify: optional`, `verify_cert_and_check_known_urls`, `cert_store`, and a JetStream key from a `tpm`.",
+            "Has `cert_store`, `optional` as a value of the flag `-tlsverify`, several `certs` for one dialled server, and a JetStream key from a `tpm`.",
             "Refuses to start with them, and says what to do instead.",
             "They are not implemented. Ignoring them would weaken a protection."),
     CLUSTER_SECRET(
@@ -29,8 +49,8 @@ public enum Difference {
             "A peer can read and change all stored data."),
     MISSING_LINK_SETTINGS(
             Area.SETTINGS,
-            "Has `isolate_leafnode_interest`, `hub` and `proxy` in a leaf remote, `remotes` together with `gateway`, and `verify_and_map`"
-                    + " or `insecure` for routes and gateways.",
+            "Has `isolate_leafnode_interest`, `hub` and `proxy` in a leaf remote, `remotes` together with `gateway`, and"
+                    + " `insecure` for routes and gateways.",
             "Refuses to start with them, and refuses a spoke with `hub: true` or `request_isolation`.",
             "They are not implemented. Ignoring them would change where messages go."),
     ENCRYPTION_KEY(
@@ -47,7 +67,7 @@ public enum Difference {
 
     LOGIN_MISTAKES(
             Area.LOGINS,
-            "Starts with an empty token, a single user without a password, a password without a user, `timeout: 0`, or permissions beside"
+            "Starts with an empty token, a single user with an empty password, a password without a user, or permissions beside"
                     + " a single user.",
             "Refuses to start.",
             "Such a file protects less than it appears to."),
@@ -56,11 +76,11 @@ public enum Difference {
             "Lets `subscribe: \"a.*\"` allow a subscription to `a.>`.",
             "Refuses that subscription.",
             "It would also receive `a.b.c`, which the user may not read."),
-    USER_WITHOUT_PASSWORD(
+    SERVER_WITHOUT_PASSWORD(
             Area.LOGINS,
-            "Admits an entry of `users` that has no password by its name.",
-            "Admits that user only as the `no_auth_user` or with a certificate, and warns.",
-            "A name is no secret."),
+            "Admits a route or a gateway by the name of a `user` that has no password.",
+            "Refuses to start, unless a certificate proves that user.",
+            "Such a link reaches all accounts, and a name is no secret."),
     RESPONSES_WITH_TWO_SUBSCRIPTIONS(
             Area.LOGINS,
             "Uses up one of a client's `allow_responses` if a request reaches two of its subscriptions.",

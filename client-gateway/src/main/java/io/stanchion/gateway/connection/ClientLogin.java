@@ -8,7 +8,6 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.DelegatedLogin;
 import io.stanchion.gateway.security.JwtPrincipal;
@@ -16,7 +15,6 @@ import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.ServerTls;
-import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.gateway.wire.NatsLineEncoder;
 import java.security.cert.CertificateException;
@@ -47,7 +45,6 @@ final class ClientLogin {
 
     private final Connection connection;
     private final ConnectionIdentity name;
-    private final long network;
     private final GatewayContext gateway;
     private final ClientPortSettings port;
     private final EventLoopContext loopContext;
@@ -104,7 +101,6 @@ final class ClientLogin {
             ClientAuthorizer authorizer) {
         this.connection = connection;
         this.name = name;
-        this.network = AddressLimitKey.of(name.ip());
         this.authorizer = authorizer;
         this.gateway = gateway;
         this.port = port;
@@ -151,7 +147,7 @@ final class ClientLogin {
     /** See {@link PublishingClient#source}. */
     long source() {
         User present = user;
-        return network ^ (present == null ? 0 : present.name().hashCode());
+        return name.network() ^ (present == null ? 0 : present.name().hashCode());
     }
 
     /** The user name of a failed login; empty if the client sent none. */
@@ -235,7 +231,7 @@ final class ClientLogin {
 
     private boolean isCertificateLogin() {
         ServerTls tls = port.tls();
-        return tls != null && tls.settings().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN;
+        return tls != null && tls.settings().mapsCertificates();
     }
 
     /**

@@ -156,7 +156,16 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     /** See {@link AddressLimitKey}. */
     long network() {
-        return AddressLimitKey.of(name.ip());
+        return name.network();
+    }
+
+    /** A PROXY header has named the client. */
+    void onProxied(String clientIp, int clientPort) {
+        assert loopContext.inEventLoop();
+        name.setAddress(clientIp, clientPort);
+        if (slot != null) {
+            slot.moveTo(name.network());
+        }
     }
 
     /** Any thread: bytes not yet written to the client. */
@@ -223,11 +232,14 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
         return user != null && user.account().equals(account);
     }
 
-    /** @param acquired the slot of the client, if it already has one */
-    void open(ConnectionSlots.@Nullable Slot acquired) {
+    /**
+     * @param acquired the slot of the client, if it already has one
+     * @param toldIp the {@code client_ip} of the first INFO; empty for none
+     */
+    void open(ConnectionSlots.@Nullable Slot acquired, String toldIp) {
         assert loopContext.inEventLoop();
         loopContext.traffic().connectionsTotal.add(1);
-        writer.write(port.info().encode(name.id(), name.ip(), login.nonce(), Integer.MAX_VALUE, null));
+        writer.write(port.info().encode(name.id(), toldIp, login.nonce(), Integer.MAX_VALUE, null));
         slot = gateway.tryRegister(this, acquired);
         if (slot != null) {
             log.debug("{} - Client connection created", name);

@@ -40,10 +40,10 @@ public final class ConnectionSlots {
     /** One connection. */
     public final class Slot {
         private final long number;
-        private final long network;
         private volatile Runnable onLost;
 
         // Guarded by the lock
+        private long network;
         private long bytes;
         private boolean hasLeft;
 
@@ -74,6 +74,16 @@ public final class ConnectionSlots {
                 }
             }
             evicted.forEach(lost -> lost.onLost.run());
+        }
+
+        /** Counts the client for another network. */
+        void moveTo(long otherNetwork) {
+            synchronized (lock) {
+                if (removeUnauthenticated(this)) {
+                    network = otherNetwork;
+                    addUnauthenticated(this);
+                }
+            }
         }
 
         /** Replaces the eviction handler when another component takes over the client. The handler must close the connection. */

@@ -1,11 +1,13 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.security.tls.TlsErrors;
@@ -28,6 +30,10 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
     private final ConnectionSlots.@Nullable Slot slot;
     private UpgradeClientInfo upgradeRequest;
     private @Nullable Connection connection;
+    private boolean mayBeProxied;
+
+    /** From a PROXY header that has arrived while TLS delays the start of the connection. */
+    private @Nullable InetSocketAddress proxied;
 
     /** For a client that acquires its connection slot when the socket becomes active. */
     public NatsSocketHandler(GatewayContext gateway, ClientPortSettings port, UpgradeClientInfo upgradeRequest) {
@@ -51,15 +57,33 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        connection = new Connection(
-                gateway,
-                port,
-                context.channel(),
-                ipOf(context.channel().remoteAddress()),
-                portOf(context.channel().remoteAddress()),
-                upgradeRequest);
+        SocketAddress remote = proxied == null ? context.channel().remoteAddress() : proxied;
+        String ip = ipOf(remote);
+        connection = new Connection(gateway, port, context.channel(), ip, portOf(remote), upgradeRequest);
         upgradeRequest = UpgradeClientInfo.UNKNOWN; // may hold a password
-        connection.open(slot);
+        connection.open(slot, mayBeProxied && proxied == null ? "" : ip);
+    }
+
+    /** Keeps the address of the socket out of the first INFO, because it may be the internal address of a proxy. */
+    void expectProxyHeader() {
+        mayBeProxied = true;
+    }
+
+    void onProxied(InetSocketAddress client) {
+        if (connection == null) {
+            proxied = client;
+        } else {
+            connection.onProxied(ipOf(client), client.getPort());
+        }
+    }
+
+    /** The caller closes the socket. */
+    void onInvalidProxyHeader(Channel socket, String reason) {
+        gateway.clientErrors()
+                .write("Error reading PROXY protocol header from " + ipOf(socket.remoteAddress()) + ": " + reason);
+        if (connection != null) {
+            connection.close(CloseReason.PROTOCOL_VIOLATION);
+        }
     }
 
     @Override
@@ -129,11 +153,6 @@ public final class NatsSocketHandler extends ChannelInboundHandlerAdapter {
     }
 
     private static String ipOf(@Nullable SocketAddress address) {
-        if (!(address instanceof InetSocketAddress remote)) {
-            return "";
-        }
-        String ip = remote.getAddress().getHostAddress();
-        int zone = ip.indexOf('%');
-        return zone < 0 ? ip : ip.substring(0, zone);
+        return address instanceof InetSocketAddress remote ? NetUtil.toAddressString(remote.getAddress()) : "";
     }
 }

@@ -10,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -20,37 +21,40 @@ import org.jspecify.annotations.Nullable;
 public final class DialTls {
     /** Presents no certificate, and trusts the authorities of the JVM. */
     static final DialTls DEFAULT =
-            new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), null, "", null);
+            new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), Set.of(), "", null);
 
     private final BiFunction<String, Integer, SSLEngine> engines;
     private final long timeoutMillis;
-    private final @Nullable ServerTls listener;
+    private final Set<String> pinnedKeys;
     private final String expectedHost;
     private final @Nullable OcspPeerCheck peerCheck;
 
     private DialTls(
             BiFunction<String, Integer, SSLEngine> engines,
             long timeoutMillis,
-            @Nullable ServerTls listener,
+            Set<String> pinnedKeys,
             String expectedHost,
             @Nullable OcspPeerCheck peerCheck) {
         this.peerCheck = peerCheck;
         this.expectedHost = expectedHost;
         this.engines = engines;
         this.timeoutMillis = timeoutMillis;
-        this.listener = listener;
+        this.pinnedKeys = pinnedKeys;
     }
 
     /** @throws IOException if a file is unusable, with one line that names the setting */
     public static DialTls of(OutboundTlsSettings files, long timeoutMillis) throws IOException {
-        SSLContext context = files.newContext();
-        return new DialTls(context::createSSLEngine, timeoutMillis, null, "", null);
+        return new DialTls(files.newEngines(), timeoutMillis, files.pinnedKeys(), "", null);
     }
 
     /** Mutual TLS with the certificate, the authorities and the pinned certificates of a listener. */
     public static DialTls of(ServerTls listener) {
         return new DialTls(
-                listener::newClientEngine, listener.settings().timeoutMillis(), listener, "", listener.peerCheck());
+                listener::newClientEngine,
+                listener.settings().timeoutMillis(),
+                listener.settings().pinnedKeys(),
+                "",
+                listener.peerCheck());
     }
 
     private static SSLEngine newDefaultEngine(String host, int port) {
@@ -68,12 +72,12 @@ public final class DialTls {
                 .map(LinkUrl::host)
                 .findFirst()
                 .orElse("");
-        return new DialTls(engines, timeoutMillis, listener, host, peerCheck);
+        return new DialTls(engines, timeoutMillis, pinnedKeys, host, peerCheck);
     }
 
     /** @param check of the other server's certificate; null for none */
     public DialTls withPeerCheck(@Nullable OcspPeerCheck check) {
-        return new DialTls(engines, timeoutMillis, listener, expectedHost, check);
+        return new DialTls(engines, timeoutMillis, pinnedKeys, expectedHost, check);
     }
 
     /** Empty if the URLs of the dialler decide. */
@@ -97,8 +101,6 @@ public final class DialTls {
     }
 
     void checkServer(X509Certificate[] chain) throws CertificateException {
-        if (listener != null) {
-            listener.checkPinned(chain);
-        }
+        ServerTls.checkPinned(pinnedKeys, chain);
     }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param host address to bind; {@code 0.0.0.0} for all
  * @param port 0 or -1 for any free one
  * @param clientAdvertise {@code host} or {@code host:port} that clients are told instead of the bound one; empty for none
+ * @param proxyProtocol whether connections to the port may begin with a PROXY header
  * @param serverName empty for the server's ID
  * @param clusterName the same on all nodes; empty for a single node
  * @param tracedBytesMax of a message that a trace of the protocol shows; 0 for all
@@ -28,6 +29,7 @@ public record GatewayConfig(
         String host,
         int port,
         String clientAdvertise,
+        boolean proxyProtocol,
         String serverName,
         String clusterName,
         int threads,
@@ -47,6 +49,7 @@ public record GatewayConfig(
                 "0.0.0.0",
                 4222,
                 "",
+                false,
                 "",
                 "",
                 0,
@@ -82,6 +85,7 @@ public record GatewayConfig(
         private String host;
         private int port;
         private String clientAdvertise;
+        private boolean proxyProtocol;
         private String serverName;
         private String clusterName;
         private int threads;
@@ -99,6 +103,7 @@ public record GatewayConfig(
             host = from.host;
             port = from.port;
             clientAdvertise = from.clientAdvertise;
+            proxyProtocol = from.proxyProtocol;
             serverName = from.serverName;
             clusterName = from.clusterName;
             threads = from.threads;
@@ -127,6 +132,11 @@ public record GatewayConfig(
 
         public Builder clientAdvertise(String clientAdvertise) {
             this.clientAdvertise = clientAdvertise;
+            return this;
+        }
+
+        public Builder proxyProtocol(boolean proxyProtocol) {
+            this.proxyProtocol = proxyProtocol;
             return this;
         }
 
@@ -185,6 +195,7 @@ public record GatewayConfig(
                     host,
                     port,
                     clientAdvertise,
+                    proxyProtocol,
                     serverName,
                     clusterName,
                     threads,

@@ -12,6 +12,7 @@ import io.stanchion.gateway.connection.ConnectionSlots;
 import io.stanchion.gateway.connection.DrainingPublishers;
 import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.NatsSocketHandler;
+import io.stanchion.gateway.connection.ProxyHeaderDetector;
 import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionListener;
@@ -71,6 +72,7 @@ public final class NatsServer implements AutoCloseable {
     private volatile WebSocketConfig webSocket = WebSocketConfig.OFF;
 
     private final MqttEndpoint mqtt;
+    private volatile boolean readsProxyHeaders;
 
     // Guarded by this.
     private ClientAddresses ofNodes = ClientAddresses.NONE;
@@ -193,6 +195,7 @@ public final class NatsServer implements AutoCloseable {
 
     /** Sets who may connect, and how. */
     private void configureAccess(GatewayConfig config, @Nullable ServerTls tls, @Nullable ServerTls webTls) {
+        readsProxyHeaders = config.proxyProtocol();
         plain.port().secure(tls);
         web.port().secure(webTls);
         plain.port().setAuthenticator(config.authenticator());
@@ -494,12 +497,16 @@ public final class NatsServer implements AutoCloseable {
     }
 
     private void beginPlain(ChannelPipeline pipeline) {
-        pipeline.addLast(new NatsSocketHandler(state, plain.port(), UpgradeClientInfo.UNKNOWN));
+        NatsSocketHandler client = new NatsSocketHandler(state, plain.port(), UpgradeClientInfo.UNKNOWN);
+        pipeline.addLast(client);
         ServerTls tls = plain.port().tls();
         if (tls != null) {
             TlsUpgrade.addTo(pipeline, tls);
             state.decodeInTurns(pipeline.channel());
             tlsRate.addTo(pipeline, tls.settings());
+        }
+        if (readsProxyHeaders) {
+            ProxyHeaderDetector.addTo(pipeline, client);
         }
     }
 

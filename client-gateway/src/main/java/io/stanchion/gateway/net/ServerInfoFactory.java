@@ -2,7 +2,6 @@ package io.stanchion.gateway.net;
 
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.gateway.wire.ServerInfo;
 import java.util.List;
@@ -41,7 +40,7 @@ final class ServerInfoFactory {
 
     private static ServerInfo.Requirements requirements(
             Authenticator authenticator, TlsSettings tls, boolean required, boolean possible) {
-        boolean wantsCertificate = tls.isOn() && tls.clientCertificate() != ClientCertificate.NONE;
+        boolean wantsCertificate = tls.isOn() && tls.requiresCertificate();
         return new ServerInfo.Requirements(authenticator.isRequired(), required, possible, wantsCertificate);
     }
 

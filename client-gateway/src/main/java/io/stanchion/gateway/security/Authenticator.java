@@ -1,7 +1,7 @@
 package io.stanchion.gateway.security;
 
 import io.stanchion.gateway.security.User.ConnectionType;
-import io.stanchion.gateway.security.tls.AlternativeNames;
+import io.stanchion.gateway.security.tls.CertificateSubject;
 import io.stanchion.gateway.wire.Credentials;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -102,7 +102,7 @@ public final class Authenticator {
         return new Authenticator(this, other, noAuthUser, admitsGuests);
     }
 
-    /** A copy that has neither a {@code no_auth_user} nor anonymous clients. If it has no users either, it admits nobody. */
+    /** A copy without a {@code no_auth_user}, anonymous clients and logins by name. If it has no users either, it admits nobody. */
     public Authenticator withoutGuest() {
         return new Authenticator(this, type, "", false);
     }
@@ -137,7 +137,9 @@ public final class Authenticator {
 
     /** Whether the user may log in to this port without the decision of an auth callout service. */
     private boolean admits(User user) {
-        return user.mayConnectBy(type) && (callout == null || callout.exempts(user, type));
+        return user.mayConnectBy(type)
+                && (admitsGuests || !user.logsInByName())
+                && (callout == null || callout.exempts(user, type));
     }
 
     /** Whether INFO sets {@code auth_required}. As in nats-server, it does so even if anonymous clients are accepted alongside users. */
@@ -236,12 +238,7 @@ public final class Authenticator {
                 .filter(user -> user.hasName() && user.mayConnectBy(type))
                 .map(User::name)
                 .toList();
-        return AlternativeNames.userNames(certificate).stream()
-                .filter(names::contains)
-                .findFirst()
-                .or(() -> new CertificateSubject(certificate.getSubjectX500Principal()).findIn(names))
-                .map(byName::get)
-                .orElse(null);
+        return CertificateSubject.findUser(certificate, names).map(byName::get).orElse(null);
     }
 
     /**

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A user that logs in with a name and a password, a token, or an NKey.
  *
  * @param name the user name; the public key for an NKey user; {@link #TOKEN} for the token
- * @param password null for an NKey user, a certificate-only user and a guest
+ * @param password null for an NKey user and a certificate-only user; empty for a user that logs in by name
  * @param nkey null for a user with a password
  * @param connectionTypes the permitted connection types; empty for all
  * @param account the name of the user's account
@@ -27,6 +27,8 @@ public record User(
 
     /** The user of clients that need no login. In a list of users, it admits anonymous clients as well. */
     public static final User ANONYMOUS = new User("", null, null, Permissions.ALL, Set.of());
+
+    private static final Password EMPTY_PASSWORD = Password.of("");
 
     /** The connection types that a configuration can name. This server supports all but the last. */
     public enum ConnectionType {
@@ -67,6 +69,17 @@ public record User(
         return new User(name, password, nkey, permissions, connectionTypes, otherAccount);
     }
 
+    /** Lets the user log in by name, unless it has a password or a key. */
+    public User withLoginByName() {
+        return password == null && hasName()
+                ? new User(name, EMPTY_PASSWORD, null, permissions, connectionTypes, account)
+                : this;
+    }
+
+    public boolean logsInByName() {
+        return Objects.equals(password, EMPTY_PASSWORD);
+    }
+
     User withPermissions(Permissions other) {
         return new User(name, password, nkey, other, connectionTypes, account);
     }
@@ -84,7 +97,7 @@ public record User(
         return nkey == null && !name.isEmpty() && !name.equals(TOKEN);
     }
 
-    boolean mayConnectBy(ConnectionType type) {
+    public boolean mayConnectBy(ConnectionType type) {
         return connectionTypes.isEmpty() || connectionTypes.contains(type);
     }
 

@@ -88,7 +88,7 @@ public record ServerInfo(
             writeServer(json);
             json.writeNumberField("max_payload", Math.min(payloadMaxBytes, payloadLimit));
             json.writeNumberField("client_id", clientId);
-            json.writeStringField("client_ip", clientIp);
+            Json.writeIfSet(json, "client_ip", clientIp);
             writeRequirements(json, nonce);
             writeCluster(json);
             Json.writeIfSet(json, "ldm", lameDuck);

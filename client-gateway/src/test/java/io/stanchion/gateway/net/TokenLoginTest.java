@@ -102,6 +102,7 @@ class TokenLoginTest {
         GatewayConfig config = GatewayConfig.builder()
                 .address("127.0.0.1", 0)
                 .threads(1)
+                .proxyProtocol(true)
                 .authenticator(authenticator)
                 .build();
         server = NatsServer.start(config, accounts, () -> false, () -> true);
@@ -273,6 +274,18 @@ class TokenLoginTest {
             assertThat(client.readLine()).isEqualTo("1234");
             client.say("PUB a 5\r\n12345\r\n");
             assertThat(client.readLine()).isEqualTo("-ERR 'Maximum Payload Violation'");
+        }
+    }
+
+    @Test
+    void shouldCheckTheSourceNetworksAgainstTheAddressInAProxyHeader() throws Exception {
+        for (String network : List.of("192.0.2.0/24", "127.0.0.0/8")) {
+            String jwt = account.issueUser(user, FREE + ",'bearer_token':true,'src':['" + network + "']");
+            try (RawClient client = new RawClient(server.port())) {
+                client.say("PROXY TCP4 192.0.2.7 127.0.0.1 1 2\r\nCONNECT {\"jwt\":\"" + jwt + "\"}\r\nPING\r\n");
+
+                assertThat(client.readUntil("PONG")).isEqualTo(network.startsWith("192"));
+            }
         }
     }
 }

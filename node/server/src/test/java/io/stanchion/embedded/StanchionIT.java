@@ -7,8 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Timeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -92,12 +97,16 @@ class StanchionIT {
     }
 
     @Test
-    void shouldDivideTheHeapAmongTheNodesOfACluster() {
-        long thirdMegabytes = (MemoryPlan.ofWholeHeap().totalBytes() / 3) >> 20;
+    void shouldDivideTheHeapAmongTheNodesOfACluster() throws Exception {
+        MemoryPlan third = new MemoryPlan(MemoryPlan.ofWholeHeap().totalBytes() / 3);
 
-        assertThatThrownBy(() -> StanchionCluster.start(3, node -> node.config("max_payload: 64MB")))
-                .hasMessageContainingAll(
-                        "the heap of " + Math.min(1024, thirdMegabytes) + " MB", "StanchionBuilder.memory");
+        try (StanchionCluster cluster = StanchionCluster.start(3, node -> node.config("max_payload: 64MB"));
+                Connection client = Nats.connect(Options.builder()
+                        .server(cluster.clientUrl())
+                        .connectionTimeout(Timeouts.TIMEOUT)
+                        .build())) {
+            assertThat(client.getMaxPayload()).isLessThanOrEqualTo(third.bytes(MemoryPool.LARGE_FROM_CLIENTS));
+        }
     }
 
     @Test

@@ -221,7 +221,7 @@ public final class ConsumerConfigRules {
                         && JetStreamMemberState.filtersOf(known.config()).equals(filters));
     }
 
-    /** Whether one more consumer would exceed the limit of the stream or of the account. The consumers of mirrors and sources do not count. */
+    /** Whether one more consumer would exceed a limit. The consumers of mirrors and sources do not count. */
     public boolean isFull() {
         return isAtLimit(consumers.size())
                 && isAtLimit(consumers.stream()
@@ -230,6 +230,9 @@ public final class ConsumerConfigRules {
     }
 
     private boolean isAtLimit(long count) {
+        if (stream.getMaxConsumers() <= 0 && account.getMaxConsumers() < 0) {
+            return settings.getDefaultMaxConsumers() > 0 && count >= settings.getDefaultMaxConsumers();
+        }
         return (stream.getMaxConsumers() > 0 && count >= stream.getMaxConsumers())
                 || (account.getMaxConsumers() >= 0 && count >= account.getMaxConsumers());
     }

@@ -47,6 +47,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the property test does not reach: rules of configurations, limits of accounts, and work that takes several entries. */
 class StreamTest {
@@ -104,11 +106,13 @@ class StreamTest {
     }
 
     private void limitAccount(JetStreamAccountLimits.Builder limits) {
-        JetStreamSettings.Builder settings =
-                JetStreamSettings.newBuilder().setEnabled(true).addAccounts(limits.setAccount(ACCOUNT));
+        configure(JetStreamSettings.newBuilder().addAccounts(limits.setAccount(ACCOUNT)));
+    }
+
+    private void configure(JetStreamSettings.Builder settings) {
         apply(CommandProto.newBuilder()
                 .setConfigure(ConfigureProto.newBuilder()
-                        .setSettings(SettingsProto.newBuilder().setJetstream(settings)))
+                        .setSettings(SettingsProto.newBuilder().setJetstream(settings.setEnabled(true))))
                 .build());
     }
 
@@ -519,6 +523,19 @@ class StreamTest {
                 config().setSubjects(0, "a.".repeat(200) + "a").build());
 
         assertThat(deep - flat).isGreaterThan(200 * 100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, -1, 2", "3, -1, 3", "-1, 4, 4"})
+    void shouldApplyTheDefaultLimitOfConsumersOnlyWithoutAnother(int ofStream, int ofAccount, int created) {
+        configure(JetStreamSettings.newBuilder()
+                .setDefaultMaxConsumers(2)
+                .addAccounts(
+                        AccountLimits.UNLIMITED.toBuilder().setAccount(ACCOUNT).setMaxConsumers(ofAccount)));
+        apply(StreamCommands.create(config().setMaxConsumers(ofStream)));
+
+        assertThat(IntStream.range(0, 5).filter(i -> putConsumer("C" + i, 2).getCreated()))
+                .hasSize(created);
     }
 
     private ConsumerCommandReply putConsumer(String name, int filters) {

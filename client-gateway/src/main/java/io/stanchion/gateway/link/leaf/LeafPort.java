@@ -133,7 +133,7 @@ final class LeafPort {
         TlsSettings own = config().tls();
         TlsSettings web = context.server().webSocket().tls();
         return !link.isWebSocket()
-                || own.clientCertificate() == TlsSettings.ClientCertificate.NONE
+                || !own.requiresCertificate()
                 || (link.peerCertificate() != null && web.verifiesClientsLike(own));
     }
 
@@ -176,7 +176,7 @@ final class LeafPort {
                 .put("client_id", link.id())
                 .put("auth_required", true)
                 .putIfSet("tls_required", tls.isOn())
-                .putIfSet("tls_verify", tls.clientCertificate() != TlsSettings.ClientCertificate.NONE)
+                .putIfSet("tls_verify", tls.requiresCertificate())
                 .put("leafnode_urls", List.<String>of())
                 .put(urlsField(link), urls)
                 .put("info_on_connect", true);

@@ -17,7 +17,6 @@ import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.jwt.ConfiguredCalloutVerifier;
-import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.wire.Credentials;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -66,7 +65,7 @@ final class SpokeLogin {
         Credentials shown = connect.credentials();
         Authenticator authenticator = port.authenticator(link);
         JwtVerifier verifier = authenticator.jwtVerifier();
-        boolean mapsCertificates = port.config().tls().clientCertificate() == TlsSettings.ClientCertificate.IS_LOGIN;
+        boolean mapsCertificates = port.config().tls().mapsCertificates();
         X509Certificate mapped = mapsCertificates && port.acceptsCertificateOf(link) ? link.peerCertificate() : null;
         DelegatedLogin delegated = authenticator.delegate(shown, mapped);
         if (verifier != null) {

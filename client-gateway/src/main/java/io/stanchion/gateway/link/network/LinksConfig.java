@@ -55,7 +55,7 @@ public record LinksConfig(
         }
         List<OfRemote> remotes = new ArrayList<>();
         for (RemoteTls remote : tlsOfRemotes()) {
-            remote.files.newContext();
+            remote.files.newEngines();
             String file = remote.files.certificate().file();
             remote.files.readExpiry().ifPresent(expiry -> remotes.add(new OfRemote(remote.protocol, file, expiry)));
         }

@@ -32,12 +32,13 @@ record LoadedRouteConfig(
     static LoadedRouteConfig load(RouteConfig config, long serverPingMillis, TlsLoader loader) throws IOException {
         LinkTimeouts timeouts =
                 config.timeouts().withPingAtMost(RouteConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
-        Authenticator authenticator = config.user().isEmpty()
-                ? Authenticator.OPEN
-                : new Authenticator(
-                        List.of(User.withPassword(config.user(), Password.of(config.password()))),
-                        "",
-                        timeouts.loginMillis());
+        Authenticator authenticator =
+                config.user().isEmpty() || config.tls().peerNames().areChecked()
+                        ? Authenticator.OPEN
+                        : new Authenticator(
+                                List.of(User.withPassword(config.user(), Password.of(config.password()))),
+                                "",
+                                timeouts.loginMillis());
         return new LoadedRouteConfig(
                 config, timeouts, authenticator, loader.loadIfOn(config.tls(), "cluster.tls", OcspPeerKind.SERVER));
     }

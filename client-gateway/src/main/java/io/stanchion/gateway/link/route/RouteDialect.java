@@ -13,6 +13,7 @@ import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.wire.Credentials;
+import java.security.cert.X509Certificate;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -268,7 +269,11 @@ final class RouteDialect implements LinkDialect {
         }
         accounts.change(permissions());
         sendInfo(present);
-        if (checkedBy != null && !checkedBy.equals(present.settings().authenticator())) {
+        X509Certificate certificate = link.isDialled() ? null : link.peerCertificate();
+        if (certificate != null
+                && !present.settings().config().tls().peerNames().admit(certificate)) {
+            link.failLogin(certificate.getSubjectX500Principal().getName());
+        } else if (checkedBy != null && !checkedBy.equals(present.settings().authenticator())) {
             authenticate(() -> {});
         }
     }

@@ -45,7 +45,7 @@ final class LoadedSuperClusterConfig {
         this.config = config;
         this.timeouts = config.timeouts().withPingAtMost(SuperClusterConfig.PING_INTERVAL_MAX_MILLIS, serverPingMillis);
         Password password = Password.of(config.password());
-        this.authenticator = config.user().isEmpty()
+        this.authenticator = config.user().isEmpty() || config.tls().peerNames().areChecked()
                 ? Authenticator.OPEN
                 : new Authenticator(List.of(User.withPassword(config.user(), password)), "", timeouts.loginMillis());
         this.ownLogin =
@@ -58,7 +58,7 @@ final class LoadedSuperClusterConfig {
                 RemoteClusterConfig.Tls own = remote.tls();
                 DialTls chosen = own == null
                         ? dialTls
-                        : DialTls.of(own.files(), own.timeoutMillis())
+                        : DialTls.of(own.files().orPinsOf(config.tls()), own.timeoutMillis())
                                 .withPeerCheck(loader.newPeerCheck(
                                         rules, OcspPeerKind.SERVER, own.files().authority()));
                 remotes.put(remote.name(), new Remote(remote.urls(), chosen));

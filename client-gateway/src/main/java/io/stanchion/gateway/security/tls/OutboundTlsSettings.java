@@ -9,10 +9,13 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +26,49 @@ import org.jspecify.annotations.Nullable;
  * @param certificate the certificate that this node presents; its file is empty for none
  * @param authority signs the certificate of the server; its file is empty for the trust store of the JVM
  * @param skipsVerification accepts any certificate of the server
+ * @param minVersion this and the following are as in {@link TlsSettings}, and apply to links only
  */
-public record OutboundTlsSettings(Named certificate, Named key, Named authority, boolean skipsVerification) {
+public record OutboundTlsSettings(
+        Named certificate,
+        Named key,
+        Named authority,
+        boolean skipsVerification,
+        String minVersion,
+        List<String> cipherSuites,
+        Set<String> pinnedKeys) {
+    public OutboundTlsSettings(Named certificate, Named key, Named authority, boolean skipsVerification) {
+        this(certificate, key, authority, skipsVerification, TlsSettings.OFF.minVersion(), List.of(), Set.of());
+    }
+
+    /** As in nats-server, the pinned certificates of a port for links also apply to the servers that its block dials. */
+    public OutboundTlsSettings orPinsOf(TlsSettings port) {
+        return new OutboundTlsSettings(
+                certificate,
+                key,
+                authority,
+                skipsVerification,
+                minVersion,
+                cipherSuites,
+                pinnedKeys.isEmpty() ? port.pinnedKeys() : pinnedKeys);
+    }
+
+    /**
+     * Reads the files, and returns a factory of engines for a host and a port.
+     *
+     * @throws IOException with one line that names the setting
+     */
+    public BiFunction<String, Integer, SSLEngine> newEngines() throws IOException {
+        SSLContext context = newContext();
+        String block = certificate.setting().replace(".cert_file", "");
+        SSLParameters parameters = ServerTls.newParameters(minVersion, cipherSuites, block, context);
+        return (host, port) -> {
+            SSLEngine engine = context.createSSLEngine(host, port);
+            engine.setUseClientMode(true);
+            engine.setSSLParameters(parameters);
+            return engine;
+        };
+    }
+
     /**
      * Reads the files. The context verifies host names only if its user asks for that, as Java's HTTPS clients do.
      *

@@ -120,31 +120,37 @@ public final class ServerTls {
         } catch (GeneralSecurityException e) {
             throw new IOException(block + ": " + TlsErrors.of(e), e);
         }
-        SSLParameters parameters = context.getDefaultSSLParameters();
-        parameters.setProtocols(
-                settings.minVersion().equals(TLS_1_3) ? new String[] {TLS_1_3} : new String[] {TLS_1_3, TLS_1_2});
-        parameters.setNeedClientAuth(settings.clientCertificate() != TlsSettings.ClientCertificate.NONE);
-        parameters.setCipherSuites(cipherSuites(settings, block, context));
+        SSLParameters parameters = newParameters(settings.minVersion(), settings.cipherSuites(), block, context);
+        if (settings.requiresCertificate()) {
+            parameters.setNeedClientAuth(true);
+        } else {
+            parameters.setWantClientAuth(settings.clientCertificate() == TlsSettings.ClientCertificate.OPTIONAL);
+        }
         if (!settings.curves().isEmpty()) {
             parameters.setAlgorithmConstraints(groups(settings, own));
         }
         return new ServerTls(settings, context, parameters, own, authorities, ocsp);
     }
 
+    static SSLParameters newParameters(String minVersion, List<String> suites, String block, SSLContext context)
+            throws IOException {
+        SSLParameters parameters = context.getDefaultSSLParameters();
+        parameters.setProtocols(minVersion.equals(TLS_1_3) ? new String[] {TLS_1_3} : new String[] {TLS_1_3, TLS_1_2});
+        parameters.setCipherSuites(cipherSuites(suites, block, context));
+        return parameters;
+    }
+
     /** As in nats-server, the setting is for TLS 1.2 only, and its default has only suites with ECDHE. */
-    private static String[] cipherSuites(TlsSettings settings, String block, SSLContext context) throws IOException {
+    private static String[] cipherSuites(List<String> suites, String block, SSLContext context) throws IOException {
         List<String> supported = List.of(context.getSupportedSSLParameters().getCipherSuites());
-        for (String suite : settings.cipherSuites()) {
+        for (String suite : suites) {
             if (!supported.contains(suite)) {
                 throw new IOException(block + ".cipher_suites: this Java does not have " + suite + "; remove it");
             }
         }
         Stream<String> defaults = Stream.of(context.getDefaultSSLParameters().getCipherSuites())
-                .filter(suite -> !suite.contains("_WITH_")
-                        || (settings.cipherSuites().isEmpty() && suite.startsWith("TLS_ECDHE_")));
-        return Stream.concat(defaults, settings.cipherSuites().stream())
-                .distinct()
-                .toArray(String[]::new);
+                .filter(suite -> !suite.contains("_WITH_") || (suites.isEmpty() && suite.startsWith("TLS_ECDHE_")));
+        return Stream.concat(defaults, suites.stream()).distinct().toArray(String[]::new);
     }
 
     /** The curves of the settings, and those that ECDSA certificates need: the server's own, and any certificate of a client. */
@@ -249,12 +255,14 @@ public final class ServerTls {
         if (chain.length > 0 && authorities != null) {
             authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
         }
-        checkPinned(chain);
+        if (chain.length > 0) {
+            settings.peerNames().check(chain[0]);
+        }
+        checkPinned(settings.pinnedKeys(), chain);
     }
 
     /** @throws CertificateException if there are pinned certificates, and the chain does not begin with one of them */
-    public void checkPinned(X509Certificate[] chain) throws CertificateException {
-        Set<String> pinned = settings.pinnedKeys();
+    public static void checkPinned(Set<String> pinned, X509Certificate[] chain) throws CertificateException {
         if (!pinned.isEmpty() && (chain.length == 0 || !pinned.contains(fingerprint(chain[0])))) {
             throw new CertificateException("the certificate is not among tls.pinned_certs");
         }

@@ -40,11 +40,43 @@ public final class TlsIdentity {
      *
      * @param certificate the certificate to present, followed by its intermediate certificates
      * @param authority the trusted CAs
+     * @param peerNames what the certificate of the other side must name
      */
-    public record Files(Named certificate, Named key, Named authority) {}
+    public record Files(Named certificate, Named key, Named authority, PeerNames peerNames) {
+        public Files(Named certificate, Named key, Named authority) {
+            this(certificate, key, authority, PeerNames.ANY);
+        }
+    }
 
     /** @param setting the full name of the setting, for error messages */
     public record Named(String setting, String file) {}
+
+    /** The own certificate needs no name, because the admin commands present it. */
+    private record NameVerifier(X509TrustManager authorities, PeerNames names, X509Certificate own)
+            implements X509TrustManager {
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            authorities.checkClientTrusted(chain, authType);
+            checkName(chain[0]);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            authorities.checkServerTrusted(chain, authType);
+            checkName(chain[0]);
+        }
+
+        private void checkName(X509Certificate presented) throws CertificateException {
+            if (!presented.equals(own)) {
+                names.check(presented);
+            }
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return authorities.getAcceptedIssuers();
+        }
+    }
 
     /** What a handshake needs. */
     record Credentials(X509Certificate certificate, X509ExtendedKeyManager keys, X509TrustManager trust) {
@@ -72,7 +104,7 @@ public final class TlsIdentity {
     }
 
     /**
-     * Reads an identity from files. The other side is accepted if one of the authorities has signed its certificate, whatever its name is.
+     * Reads an identity from files. The other side is accepted if one of the authorities has signed its certificate, and it has one of the peer names.
      *
      * @throws IOException with one line that names the setting, also if the other sides would refuse this certificate
      */
@@ -83,8 +115,11 @@ public final class TlsIdentity {
     /** Like {@link #of(Files)}. Unless the secret is empty, the other side must also have the same secret and cluster ID. */
     public static TlsIdentity of(Files files, String secret, String clusterId) throws IOException {
         CertifiedKey own = CertifiedKey.read(files.certificate(), files.key());
-        CertificateChainVerifier trust = CertificateChainVerifier.read(
-                files.authority().setting(), files.authority().file());
+        X509TrustManager trust = new NameVerifier(
+                CertificateChainVerifier.read(
+                        files.authority().setting(), files.authority().file()),
+                files.peerNames(),
+                own.certificate());
         checkOwn(own.chain().toArray(X509Certificate[]::new), trust, files);
         Credentials read = secret.isEmpty() ? new Credentials(own, trust) : withProof(own, trust, secret, clusterId);
         Instant expiry = ChainExpiry.of(own.chain(), List.of(trust.getAcceptedIssuers()));

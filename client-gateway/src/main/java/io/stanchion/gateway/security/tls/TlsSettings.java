@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param allowsPlaintext whether clients may also connect without TLS
  * @param connectionsPerSecondMax new TLS connections, 0 for no limit; as in nats-server, only the plain client port applies it
  * @param ocspPeer how the status of client certificates is checked
+ * @param peerNames for routes and gateways: what the certificate of the other server must name
  */
 public record TlsSettings(
         List<Files> certificates,
@@ -33,7 +34,8 @@ public record TlsSettings(
         long firstMillis,
         boolean allowsPlaintext,
         long connectionsPerSecondMax,
-        OcspPeerSettings ocspPeer) {
+        OcspPeerSettings ocspPeer,
+        PeerNames peerNames) {
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
@@ -51,15 +53,73 @@ public record TlsSettings(
             0,
             OcspPeerSettings.OFF);
 
+    /** For a port that checks no names of servers. */
+    public TlsSettings(
+            List<Files> certificates,
+            String authorityFile,
+            ClientCertificate clientCertificate,
+            String minVersion,
+            List<String> cipherSuites,
+            List<String> curves,
+            Set<String> pinnedKeys,
+            long timeoutMillis,
+            long firstMillis,
+            boolean allowsPlaintext,
+            long connectionsPerSecondMax,
+            OcspPeerSettings ocspPeer) {
+        this(
+                certificates,
+                authorityFile,
+                clientCertificate,
+                minVersion,
+                cipherSuites,
+                curves,
+                pinnedKeys,
+                timeoutMillis,
+                firstMillis,
+                allowsPlaintext,
+                connectionsPerSecondMax,
+                ocspPeer,
+                PeerNames.ANY);
+    }
+
     /** PEM files with a certificate chain and its private key. */
     public record Files(String certificate, String key) {}
 
     /** Whether a client must present a certificate. */
     public enum ClientCertificate {
         NONE,
+        /** A certificate is verified if the client presents one. */
+        OPTIONAL,
         REQUIRED,
         /** The certificate also identifies the user. */
         IS_LOGIN
+    }
+
+    /** See {@link PeerNames#with}. */
+    public TlsSettings withPeers(String user, List<String> hosts) {
+        return new TlsSettings(
+                certificates,
+                authorityFile,
+                clientCertificate,
+                minVersion,
+                cipherSuites,
+                curves,
+                pinnedKeys,
+                timeoutMillis,
+                firstMillis,
+                allowsPlaintext,
+                connectionsPerSecondMax,
+                ocspPeer,
+                peerNames.with(user, hosts));
+    }
+
+    public boolean requiresCertificate() {
+        return clientCertificate == ClientCertificate.REQUIRED || mapsCertificates();
+    }
+
+    public boolean mapsCertificates() {
+        return clientCertificate == ClientCertificate.IS_LOGIN;
     }
 
     /** The names of all PEM files. */
@@ -73,8 +133,8 @@ public record TlsSettings(
 
     /** Whether each client that passes the handshake of this port has a certificate that the other port accepts, if that port demands one. */
     public boolean verifiesClientsLike(TlsSettings other) {
-        return other.clientCertificate == ClientCertificate.NONE
-                || (clientCertificate != ClientCertificate.NONE
+        return !other.requiresCertificate()
+                || (requiresCertificate()
                         && authorityFile.equals(other.authorityFile)
                         && (other.pinnedKeys.isEmpty() || pinnedKeys.equals(other.pinnedKeys))
                         && (!other.ocspPeer.isOn() || ocspPeer.equals(other.ocspPeer)));

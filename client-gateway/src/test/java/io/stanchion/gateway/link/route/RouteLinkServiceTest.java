@@ -13,6 +13,7 @@ import io.stanchion.gateway.link.status.LinkStatus;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
+import io.stanchion.gateway.security.tls.PeerNames;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.testkit.LoopbackPorts;
@@ -43,6 +44,10 @@ class RouteLinkServiceTest {
     }
 
     static TlsSettings tls(TestKeys keys) throws Exception {
+        return tls(keys, PeerNames.ANY);
+    }
+
+    private static TlsSettings tls(TestKeys keys, PeerNames names) throws Exception {
         return new TlsSettings(
                 List.of(new TlsSettings.Files(keys.certificateFile(), keys.keyFile())),
                 keys.certificateFile(),
@@ -55,7 +60,8 @@ class RouteLinkServiceTest {
                 0,
                 false,
                 0,
-                OcspPeerSettings.OFF);
+                OcspPeerSettings.OFF,
+                names);
     }
 
     /** {@link ReferenceRoutesTest} has the other versions, roles and features. */
@@ -114,6 +120,20 @@ class RouteLinkServiceTest {
 
         awaitPeers(one, "seed", "two");
         assertThat(one.links()).allMatch(link -> !link.tlsVersion().isEmpty());
+    }
+
+    @Test
+    void shouldAdmitAServerOnlyWhileItsCertificateNamesTheUser(@TempDir Path directory) throws Exception {
+        TestKeys keys = TestKeys.generate(directory, "member", "localhost");
+        TlsSettings mapped = tls(keys, new PeerNames(true, false, "localhost", List.of()));
+        RouteNode seed = start("seed", settings().withLogin("localhost", "").with(own -> own.tls = mapped));
+        start("one", settings().with(own -> own.tls = mapped).dialling("localhost:" + seed.port()));
+        awaitPeers(seed, "one");
+
+        seed.reload(settings().withLogin("other", "").with(own -> own.tls = mapped.withPeers("other", List.of())));
+
+        await().until(() -> seed.failedHandshakes() > 0);
+        awaitPeers(seed);
     }
 
     @Test

@@ -58,9 +58,8 @@ final class ConfigReloader {
     String run(StanchionNode node, PidAndPortsFiles files) {
         NodeConfig next;
         try {
-            next = source.load();
+            next = HeapRequirement.fitPayload(source.load(), log::warn);
             refuseLoginsBesideOpenPeerPort(next);
-            HeapRequirement.check(next);
             Set<String> changed = changed(next);
             refuseRestartOfLinks(changed, next);
             refuseSwitchOfPartitioning(next);
@@ -96,6 +95,9 @@ final class ConfigReloader {
                 node.reconfigure(next);
             }
             changed.forEach(key -> logChange(key, next));
+            next.report().warnings().stream()
+                    .filter(warning -> !latest.report().warnings().contains(warning))
+                    .forEach(log::warn);
             latest = next;
             node.onReloaded();
             log.info("Reloaded server configuration");

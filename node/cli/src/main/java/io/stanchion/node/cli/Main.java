@@ -7,6 +7,7 @@ import io.stanchion.node.cli.process.SignalSender;
 import io.stanchion.node.config.InvalidConfigException;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
+import io.stanchion.node.server.HeapRequirement;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -78,6 +79,7 @@ public final class Main {
 
     private static void show(ConfigLoader.ShowConfig shown, ProgramName program) {
         shown.config().report().warnings().forEach(errors()::println);
+        HeapRequirement.fitPayload(shown.config(), errors()::println);
         List<String> problems = PreflightCheck.problems(shown.config());
         if (!problems.isEmpty()) {
             refuse(program, problems);

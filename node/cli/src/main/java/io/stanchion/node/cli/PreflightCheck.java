@@ -8,7 +8,6 @@ import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
-import io.stanchion.node.server.HeapRequirement;
 import io.stanchion.node.server.NatsServerStoreCheck;
 import io.stanchion.node.server.NodeSqlDatabase;
 import io.stanchion.node.storage.DataDirectory;
@@ -18,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the directories and files that a configuration names, and the heap that it needs, for {@code -t}. It changes nothing, and a running node is not disturbed. */
+/** Checks the directories and files that a configuration names, for {@code -t}. It changes nothing, and a running node is not disturbed. */
 public final class PreflightCheck {
     private PreflightCheck() {}
 
@@ -31,7 +30,6 @@ public final class PreflightCheck {
         List<String> problems = new ArrayList<>();
         for (Check check : List.<Check>of(
                 () -> LogSetup.check(config.log()),
-                () -> HeapRequirement.check(config),
                 () -> PidAndPortsFiles.checkDirectories(config.files()),
                 () -> NatsServerStoreCheck.run(config),
                 () -> checkData(config),

@@ -36,8 +36,20 @@ public record NodeConfig(
         MemoryPlan memory) {
 
     public NodeConfig with(MemoryPlan plan) {
+        return with(gateway, plan);
+    }
+
+    public NodeConfig withPayloadMaxBytes(int bytes) {
+        return with(
+                gateway.toBuilder()
+                        .limits(gateway.limits().withPayloadMaxBytes(bytes))
+                        .build(),
+                memory);
+    }
+
+    private NodeConfig with(GatewayConfig clients, MemoryPlan plan) {
         return new NodeConfig(
-                gateway,
+                clients,
                 links,
                 natsClusterName,
                 accounts,

@@ -40,7 +40,7 @@ final class JetStreamJson {
             @JsonInclude(NON_EMPTY) String domain) {}
 
     @JsonInclude(NON_DEFAULT)
-    record Limits(long maxRequestBatch, long maxAckPending, long maxDuplicateWindow) {}
+    record Limits(long maxRequestBatch, long maxAckPending, long maxDuplicateWindow, long defaultMaxConsumers) {}
 
     /** For an account, nats-server reports its limits as the reserved bytes, and -1 as an unsigned number. */
     record Stats(

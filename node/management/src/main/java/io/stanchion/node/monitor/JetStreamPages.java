@@ -154,7 +154,10 @@ public final class JetStreamPages {
     private Limits limits() {
         JetStreamSettings settings = view.limits().settings();
         return new Limits(
-                settings.getMaxRequestBatch(), settings.getMaxAckPending(), settings.getMaxDuplicateWindowNanos());
+                settings.getMaxRequestBatch(),
+                settings.getMaxAckPending(),
+                settings.getMaxDuplicateWindowNanos(),
+                settings.getDefaultMaxConsumers());
     }
 
     private Stats stats(Collection<String> accounts) {

@@ -91,7 +91,7 @@ final class ServerJson {
         static Tls of(ServerTls tls) {
             return new Tls(
                     !tls.settings().allowsPlaintext(),
-                    tls.settings().clientCertificate() != TlsSettings.ClientCertificate.NONE,
+                    tls.settings().requiresCertificate(),
                     tls.settings().ocspPeer().isOn(),
                     tls.certificate().getNotAfter().toInstant());
         }
@@ -181,7 +181,7 @@ final class ServerJson {
                             / 1000.0,
                     tls.timeoutMillis() / 1000.0,
                     tls.isOn(),
-                    tls.isOn() && tls.clientCertificate() != TlsSettings.ClientCertificate.NONE,
+                    tls.isOn() && tls.requiresCertificate(),
                     tls.ocspPeer().isOn(),
                     certificates.ports().stream()
                             .filter(port -> port.protocol() == service.protocol())

@@ -1,9 +1,9 @@
 package io.stanchion.node.system;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.stanchion.gateway.security.CertificateSubject;
 import io.stanchion.gateway.security.ocsp.OcspPeerKind;
 import io.stanchion.gateway.security.ocsp.OcspRejection;
+import io.stanchion.gateway.security.tls.CertificateSubject;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.platform.Platform;
 import java.io.IOException;

@@ -88,6 +88,7 @@ final class ComponentConfigs {
         }
         return running.toBuilder()
                 .clientAdvertise(next.clientAdvertise())
+                .proxyProtocol(next.proxyProtocol())
                 .authenticator(next.authenticator())
                 .ocsp(new OcspSettings(
                         next.ocsp().stapling(),

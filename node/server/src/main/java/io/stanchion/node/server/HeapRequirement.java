@@ -5,8 +5,9 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ResolverConfig;
-import java.io.IOException;
+import io.stanchion.node.config.syntax.Sizes;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -35,24 +36,27 @@ public final class HeapRequirement {
                 + " MB is too small for clients that reach all memory limits at once;" + remedy(config, holdsAll));
     }
 
-    /** Checks {@code max_payload} against the memory of the node, see {@link #check(NodeConfig, long)}. */
-    public static void check(NodeConfig config) throws IOException {
-        check(config, config.memory().totalBytes());
+    /**
+     * Lowers {@code max_payload} to the size that the memory of the node holds beside all other limits. Clients learn that size from INFO.
+     *
+     * @param warnings is told the new size, and the heap that the configured size needs
+     */
+    public static NodeConfig fitPayload(NodeConfig config, Consumer<String> warnings) {
+        long heapBytes = config.memory().totalBytes();
+        int wanted = config.gateway().limits().payloadMaxBytes();
+        long possible = payloadBytesMax(config, heapBytes);
+        if (wanted <= possible) {
+            return config;
+        }
+        warnings.accept("max_payload: lowered from " + Sizes.print(wanted) + " to " + Sizes.print(possible)
+                + ", because the heap of " + heapBytes / MIB + " MB holds no larger messages;"
+                + remedy(config, bytes -> wanted <= payloadBytesMax(config, bytes)));
+        return config.withPayloadMaxBytes((int) possible);
     }
 
-    /**
-     * Checks that the heap holds large messages beside all other limits, if {@code max_payload} allows them.
-     *
-     * @throws IOException with the size that is needed
-     */
-    static void check(NodeConfig config, long heapBytes) throws IOException {
-        int payloadBytes = config.gateway().limits().payloadMaxBytes();
-        LongPredicate isEnough = bytes ->
-                payloadBytes <= new MemoryPlan(bytes).bytes(MemoryPool.LARGE_FROM_CLIENTS) && isEnough(config, bytes);
-        if (hasLargeMessages(config) && !isEnough.test(heapBytes)) {
-            throw new IOException("the heap of " + heapBytes / MIB + " MB is too small for a max_payload of "
-                    + payloadBytes + " bytes; lower max_payload, or" + remedy(config, isEnough));
-        }
+    private static long payloadBytesMax(NodeConfig config, long heapBytes) {
+        long large = isEnough(config, heapBytes) ? new MemoryPlan(heapBytes).bytes(MemoryPool.LARGE_FROM_CLIENTS) : 0;
+        return Math.max(ChunkedBuffer.SMALL_BYTES_MAX, large);
     }
 
     private static String remedy(NodeConfig config, LongPredicate isEnough) {

@@ -79,8 +79,8 @@ public final class StanchionNode implements AutoCloseable {
             throws IOException, InterruptedException {
         CloseStack closeStack = new CloseStack();
         try {
-            HeapRequirement.check(config);
-            StanchionNode node = new StanchionNode(config, temporaryCache, events, closeStack);
+            StanchionNode node = new StanchionNode(
+                    HeapRequirement.fitPayload(config, log::warn), temporaryCache, events, closeStack);
             node.run();
             return node;
         } catch (IOException | InterruptedException | RuntimeException | LinkageError e) {

@@ -1,7 +1,6 @@
 package io.stanchion.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.NodeConfig;
@@ -10,11 +9,15 @@ import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.TestOperator;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HeapRequirementTest {
     private static final long MIB = 1 << 20;
+
+    private final List<String> warnings = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -40,24 +43,33 @@ class HeapRequirementTest {
         assertThat(HeapRequirement.warning(config(""), 896 * MIB * 8 / 9)).isEmpty();
     }
 
-    @Test
-    void shouldRefuseAMaxPayloadThatTheHeapCannotCarry() throws Exception {
-        HeapRequirement.check(withMaxPayload("1MB"), 128 * MIB);
-        HeapRequirement.check(withMaxPayload("32MB"), 1024 * MIB);
-        HeapRequirement.check(withMaxPayload("64MB"), 2048 * MIB);
+    private long fittedMegabytes(NodeConfig config, long heapMegabytes) {
+        return HeapRequirement.fitPayload(config.with(new MemoryPlan(heapMegabytes * MIB)), warnings::add)
+                        .gateway()
+                        .limits()
+                        .payloadMaxBytes()
+                / MIB;
+    }
 
-        assertThatThrownBy(() -> HeapRequirement.check(withMaxPayload("64MB"), 1024 * MIB))
-                .hasMessageContaining("the heap of 1024 MB is too small for a max_payload of 67108864 bytes")
-                .hasMessageContaining("set STANCHION_HEAP to at least 2304m");
-        assertThatThrownBy(() -> HeapRequirement.check(withMaxPayload("2MB"), 512 * MIB))
-                .hasMessageContaining("set STANCHION_HEAP to at least 1024m");
+    @Test
+    void shouldLowerAMaxPayloadThatTheHeapCannotCarry() throws Exception {
+        assertThat(fittedMegabytes(withMaxPayload("1MB"), 128)).isEqualTo(1);
+        assertThat(fittedMegabytes(withMaxPayload("32MB"), 1024)).isEqualTo(32);
+        assertThat(fittedMegabytes(withMaxPayload("256MB"), 16_384)).isEqualTo(64);
+        assertThat(fittedMegabytes(withMaxPayload("64MB"), 2048)).isEqualTo(64);
+        assertThat(warnings).isEmpty();
+
+        assertThat(fittedMegabytes(withMaxPayload("64MB"), 1024)).isEqualTo(32);
+        assertThat(fittedMegabytes(withMaxPayload("2MB"), 512)).isEqualTo(1);
+        assertThat(warnings.get(0)).contains("from 64MB to 32MB", "the heap of 1024 MB", "at least 2304");
+        assertThat(warnings.get(1)).contains("from 2MB to 1MB", "at least 1024");
     }
 
     @Test
     void shouldTakeTheMemoryOfJetStreamFromTheDefaultBudgetOnlyIfTheHeapIsShort() throws Exception {
         NodeConfig both = load("max_payload: 8MB\njetstream: enabled\nstreaming { store: memory }");
 
-        HeapRequirement.check(both, 1024 * MIB);
+        assertThat(fittedMegabytes(both, 1024)).isEqualTo(8);
         assertThat(HeapRequirement.budgetBytes(both, 1024 * MIB) / MIB).isEqualTo(201);
         assertThat(HeapRequirement.budgetBytes(both, 2048 * MIB)).isEqualTo(512 * MIB);
         assertThat(HeapRequirement.budgetBytes(load("jetstream: enabled\nstreaming { store: memory }"), 1024 * MIB))
@@ -67,8 +79,8 @@ class HeapRequirementTest {
                 .isEqualTo(32 * MIB);
         assertThat(HeapRequirement.budgetBytes(config("max_memory: 1GB"), 300 * MIB))
                 .isEqualTo(100 * MIB);
-        assertThatThrownBy(() -> HeapRequirement.check(both, 512 * MIB))
-                .hasMessageContaining("set STANCHION_HEAP to at least 1024m");
+        assertThat(fittedMegabytes(both, 512)).isEqualTo(1);
+        assertThat(warnings).singleElement().asString().contains("at least 1024");
     }
 
     @Test
@@ -76,8 +88,8 @@ class HeapRequirementTest {
         String settings = "max_payload: 8MB\njetstream: enabled\nstreaming { store: memory, max_memory: %dMB }";
         NodeConfig tooMuch = load(settings.formatted(202));
 
-        HeapRequirement.check(load(settings.formatted(201)), 1024 * MIB);
-        assertThatThrownBy(() -> HeapRequirement.check(tooMuch, 1024 * MIB)).hasMessageContaining("is too small");
+        assertThat(fittedMegabytes(load(settings.formatted(201)), 1024)).isEqualTo(8);
+        assertThat(fittedMegabytes(tooMuch, 1024)).isEqualTo(1);
     }
 
     @Test

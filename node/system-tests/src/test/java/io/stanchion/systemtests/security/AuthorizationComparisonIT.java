@@ -57,6 +57,7 @@ class AuthorizationComparisonIT {
     @ValueSource(
             strings = {
                 "authorization { timeout: 60 }",
+                "authorization { timeout: 0 }",
                 "authorization { users: [] }",
                 "authorization { token: pw }",
                 "authorization { USER: ann, PASS: pw }",
@@ -130,17 +131,17 @@ class AuthorizationComparisonIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "authorization { user: guest }",
                 "authorization { users: [{user: guest}] }",
                 "authorization { users: [{user: guest, password: \"\"}] }"
             })
-    void shouldAdmitNobodyByNameAlone(String config) throws Exception {
-        Comparison.of(directory, config, GUEST).assertDifference(Difference.USER_WITHOUT_PASSWORD, ACCEPTED, REFUSED);
+    void shouldAdmitAUserWithoutAPasswordByName(String config) throws Exception {
+        Comparison.of(directory, config, GUEST, ANONYMOUS, login("'user':'guest','pass':'pw'"))
+                .assertBoth(ACCEPTED, REFUSED, REFUSED);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"authorization { user: guest }", "authorization { password: pw }", "authorization { timeout: 0 }"
-            })
+    @ValueSource(strings = {"authorization { user: guest, password: \"\" }", "authorization { password: pw }"})
     void shouldRefuseTheFilesThatTheReferencePageLists(String config) throws Exception {
         Comparison.of(directory, config, GUEST).assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
     }
@@ -149,5 +150,20 @@ class AuthorizationComparisonIT {
     void shouldRefusePermissionsThatNatsServerIgnores() throws Exception {
         Comparison.of(directory, "authorization { user: ann, password: pw, permissions: {publish: a} }", ANN)
                 .assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
+    }
+
+    @Test
+    void shouldAcceptTheSameProxyHeaders() throws Exception {
+        Comparison.of(
+                        directory,
+                        "proxy_protocol: true",
+                        ANONYMOUS,
+                        Probe.proxied("TCP4 192.0.2.7 192.0.2.1 1 2"),
+                        Probe.proxied("UNKNOWN a b"),
+                        Probe.proxied("TCP6 192.0.2.7 192.0.2.1 1 2"),
+                        Probe.proxied("UNKNOWN " + "x".repeat(200)))
+                .assertBoth(ACCEPTED, ACCEPTED, ACCEPTED, REFUSED, REFUSED);
+        Comparison.of(directory, "proxy_protocol: true", Probe.proxied("TCP4 192.0.2.7 192.0.2.1 0 0"))
+                .assertDifference(Difference.PROXY_HEADER_CHECKS, ACCEPTED, REFUSED);
     }
 }

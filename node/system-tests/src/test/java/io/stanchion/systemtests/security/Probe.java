@@ -42,6 +42,16 @@ interface Probe {
         };
     }
 
+    /** Begins with a PROXY header of version 1 that has these fields. */
+    static Probe proxied(String fields) {
+        return port -> {
+            try (Socket socket = open(port)) {
+                socket.getOutputStream().write(("PROXY " + fields + "\r\n").getBytes(UTF_8));
+                return converse(socket, "");
+            }
+        };
+    }
+
     /** Shows this chain, which may be empty. */
     static Probe certificate(TestCertificate... chain) {
         return port -> secured(port, "localhost", chain);

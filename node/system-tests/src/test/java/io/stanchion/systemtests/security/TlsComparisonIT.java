@@ -129,13 +129,14 @@ class TlsComparisonIT {
         Comparison.of(directory, config, certificate(), client("CN=app", root)).assertSame();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = "verify: optional")
-    void shouldRefuseTheKeysThatTheReferencePageLists(String entry) throws Exception {
-        String config = tls(pair(server) + ", ca_file: " + file(root.pem()) + ", " + entry);
+    @Test
+    void shouldVerifyAnOptionalCertificate() throws Exception {
+        String config = tls(pair(server) + ", ca_file: " + file(root.pem()) + ", verify: optional");
+        Probe expired =
+                certificate(TestCertificate.of("CN=app").shiftedByDays(-1000).signedBy(root));
 
-        Comparison.of(directory, config, client("CN=app", root))
-                .assertDifference(Difference.MISSING_KEY_SETTINGS, ACCEPTED, INVALID);
+        Comparison.of(directory, config, certificate(), client("CN=app", root), expired)
+                .assertBoth(ACCEPTED, ACCEPTED, REFUSED);
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class AccountsType extends NestedType<ConfiguredAccounts> {
     }
 
     @Override
-    protected ConfiguredAccounts read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public ConfiguredAccounts read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         Map<String, Draft> drafts = new LinkedHashMap<>();
         if (value instanceof Listing list) {
             list.elements().forEach(element -> addNamed(element, drafts, faults));

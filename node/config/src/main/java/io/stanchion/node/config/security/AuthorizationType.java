@@ -4,7 +4,6 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
-import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
@@ -12,6 +11,7 @@ import io.stanchion.node.config.type.NestedType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the block {@code authorization} of nats-server. */
@@ -24,7 +24,7 @@ public final class AuthorizationType extends NestedType<Authorization> {
     }
 
     @Override
-    protected Authorization read(ConfigValue value, List<Fault> faults) {
+    public Authorization read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
         Duration timeout = seconds(block, "timeout", TIMEOUT);
         ConfigValue defaults = block.take(DEFAULT_PERMISSIONS);
@@ -39,23 +39,17 @@ public final class AuthorizationType extends NestedType<Authorization> {
                 block.fault(
                         "permissions beside a single user have no effect in nats-server, so it is not clear what is wanted; write the"
                                 + " user into the list users, or remove the permissions");
+            } else if (defaults != null) {
+                block.warn(
+                        defaults,
+                        "permissions: no effect here: as in nats-server, a token may do everything; to restrict clients, write them into the list users");
             }
         }
         ConfigValue callout = block.take("auth_callout auth_hook");
+        UsersReader.refuseProxyRequired(block);
         block.finish();
         return new Authorization(
                 users, single != null, timeout, callout == null ? null : AuthCalloutReader.read(callout, faults));
-    }
-
-    /** For a block with a token. */
-    public static void warnOfIgnoredPermissions(ConfigValue block, ConfigErrors errors) {
-        ConfigValue ignored = new BlockReader(block, new ArrayList<>()).take(DEFAULT_PERMISSIONS);
-        if (ignored != null) {
-            errors.warn(
-                    ignored.location(),
-                    "permissions: no effect here: as in nats-server, a token may do everything; to restrict"
-                            + " clients, write them into the list users");
-        }
     }
 
     /** The user or the token that is set directly in the block. */
@@ -73,10 +67,10 @@ public final class AuthorizationType extends NestedType<Authorization> {
             // As in nats-server, a password beside the list has no effect: it is often a variable named PASS.
             return null;
         }
-        if ((name == null) != (password == null)) {
+        if (name == null && password != null) {
             block.fault("user and password must be set together");
         }
-        return name == null || password == null ? null : User.withPassword(name, password);
+        return name == null ? null : new User(name, password, null, Permissions.ALL, Set.of());
     }
 
     @Override

@@ -20,7 +20,7 @@ public final class HttpAdminsType extends NestedType<List<User>> {
     }
 
     @Override
-    protected List<User> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public List<User> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Listing list)) {
             throw new InvalidValueException("must be " + expected());
         }

@@ -36,7 +36,7 @@ final class JetStreamLimitsReader {
     }
 
     private static JetStreamAccountLimits readLimits(String account, BlockReader block) {
-        block.takeText("cluster_traffic"); // replication uses no account here
+        block.ignore("cluster_traffic", "replication uses no account");
         JetStreamAccountLimits limits = JetStreamAccountLimits.newBuilder()
                 .setAccount(account)
                 .setMaxMemory(size(block, "max_memory max_mem mem memory"))

@@ -25,7 +25,7 @@ public final class MappingsType extends NestedType<List<WeightedMapping>> {
     }
 
     @Override
-    protected List<WeightedMapping> read(ConfigValue value, List<Fault> faults) {
+    public List<WeightedMapping> read(ConfigValue value, List<Fault> faults) {
         return readFor(Account.GLOBAL, value, faults);
     }
 

@@ -21,7 +21,7 @@ public final class OcspCacheType extends NestedType<Cache> {
     }
 
     @Override
-    protected Cache read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public Cache read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof ConfigValue.Block)) {
             return new Cache(ValueTypes.BOOL.read(value), null, false, Cache.DEFAULTS.saveInterval());
         }

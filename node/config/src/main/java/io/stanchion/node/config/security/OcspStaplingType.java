@@ -23,7 +23,7 @@ public final class OcspStaplingType extends NestedType<Stapling> {
     }
 
     @Override
-    protected Stapling read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public Stapling read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof ConfigValue.Block)) {
             return ValueTypes.BOOL.read(value) ? Stapling.ON : Stapling.OFF;
         }

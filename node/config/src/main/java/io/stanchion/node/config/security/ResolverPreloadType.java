@@ -20,7 +20,7 @@ public final class ResolverPreloadType extends NestedType<List<AccountJwt>> {
     }
 
     @Override
-    protected List<AccountJwt> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public List<AccountJwt> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }

@@ -1,7 +1,6 @@
 package io.stanchion.node.config.security;
 
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
-import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
@@ -15,18 +14,12 @@ public final class ResolverTlsType extends NestedType<OutboundTlsSettings> {
     }
 
     @Override
-    protected OutboundTlsSettings read(ConfigValue value, List<Fault> faults) {
+    public OutboundTlsSettings read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
-        String certificate = block.takeTextOr("cert_file", "");
-        String key = block.takeTextOr("key_file", "");
-        String authority = block.takeTextOr("ca_file", "");
-        boolean isInsecure = block.takeFlag("insecure");
-        block.take("timeout verify"); // they concern only the server side of TLS, in nats-server too
-        block.finish();
-        if (certificate.isEmpty() != key.isEmpty()) {
-            block.fault("cert_file and key_file must be set together");
-        }
-        return AccountServerConfig.tls(certificate, key, authority, isInsecure);
+        block.ignore(
+                "timeout min_version minimum_version cipher_suites ciphers pinned_certs ocsp_peer handshake_first first immediate",
+                "requests to the account server use the HTTPS defaults of Java");
+        return TlsType.readOutbound(block, "resolver_tls", faults);
     }
 
     @Override

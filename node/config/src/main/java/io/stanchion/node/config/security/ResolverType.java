@@ -11,7 +11,6 @@ import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.GoDuration;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,11 +23,10 @@ public final class ResolverType implements ValueType<ResolverConfig> {
     private static final Pattern URL = Pattern.compile("(?i)URL\\(\\s*\"?([^\\s\"]*)\"?\\s*\\)");
 
     @Override
-    public ResolverConfig read(ConfigValue value) throws InvalidValueException {
+    public ResolverConfig read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof ConfigValue.Block)) {
-            return ValueType.super.read(value);
+            return read(value);
         }
-        List<Fault> faults = new ArrayList<>();
         BlockReader block = new BlockReader(value, faults);
         String type = block.takeTextOr("type", "").toUpperCase(Locale.ROOT);
         String directory = block.takeTextOr("dir", "");
@@ -36,7 +34,7 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         boolean removes = block.takeFlag("hard_delete");
         Long limit = block.take("limit", ValueTypes.NUMBER);
         Duration interval = block.take("interval", ValueTypes.duration(Duration.ofMillis(1)));
-        block.take("timeout", ValueTypes.TIME); // a node stores all accounts, so it never waits for another node
+        block.ignore("timeout ttl", "a node stores all accounts");
         block.finish();
         if (isMemory(type)) {
             return ResolverConfig.MEMORY;
@@ -49,7 +47,6 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         if (removes && !mayDelete) {
             block.fault("hard_delete: has no effect without allow_delete: true");
         }
-        InvalidValueException.throwIfAny(faults);
         return new ResolverConfig(
                 directory,
                 mayDelete ? (removes ? Deletion.REMOVES : Deletion.RENAMES) : Deletion.REFUSED,

@@ -1,12 +1,14 @@
 package io.stanchion.node.config.security;
 
+import io.stanchion.gateway.security.tls.OutboundTlsSettings;
+import io.stanchion.gateway.security.tls.PeerNames;
+import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.gateway.security.tls.TlsSettings.Files;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
@@ -34,63 +36,134 @@ public final class TlsType extends NestedType<TlsSettings> {
     private static final Set<String> HYBRID_GROUPS =
             Set.of("X25519MLKEM768", "SecP256r1MLKEM768", "SecP384r1MLKEM1024");
 
-    private final boolean alwaysVerifies;
+    private static final String KNOWN_URLS = "verify_cert_and_check_known_urls";
 
-    public TlsType() {
-        this(false);
+    private final Port port;
+
+    /** The kinds of port differ in the keys that apply. */
+    public enum Port {
+        /** The port for plain NATS. */
+        CLIENTS,
+        /** For routes or gateways. Both sides always present a certificate, and TLS begins at the first byte. */
+        SERVERS,
+        OTHER
     }
 
-    /** @param alwaysVerifies whether the port demands a certificate even without {@code verify} */
-    public TlsType(boolean alwaysVerifies) {
+    public TlsType(Port port) {
         super("a block in { }");
-        this.alwaysVerifies = alwaysVerifies;
+        this.port = port;
     }
 
     @Override
-    protected TlsSettings read(ConfigValue value, List<Fault> faults) {
+    public TlsSettings read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
+        takeInapplicableKeys(block);
         List<Files> certificates = certificates(block, faults);
-        boolean verify = block.takeFlag("verify");
-        boolean map = block.takeFlag("verify_and_map");
-        Duration timeout = block.take("timeout", ValueTypes.SECONDS);
+        Set<String> pins = pins(block, faults);
+        ClientCertificate demanded = clientCertificate(block, pins);
+        boolean isMutual = port == Port.SERVERS;
         Long rateLimit = block.take("connection_rate_limit", ValueTypes.NUMBER);
-        TlsSettings off = TlsSettings.OFF;
         TlsSettings settings = new TlsSettings(
                 certificates,
                 block.takeTextOr("ca_file", ""),
-                map ? ClientCertificate.IS_LOGIN : verify ? ClientCertificate.REQUIRED : ClientCertificate.NONE,
+                isMutual && !certificates.isEmpty() ? ClientCertificate.REQUIRED : demanded,
                 minVersion(block),
                 cipherSuites(block, faults),
                 curves(block, faults),
-                pins(block, faults),
-                timeout == null ? off.timeoutMillis() : timeout.toMillis(),
+                pins,
+                seconds(block, "timeout", Duration.ofMillis(TlsSettings.OFF.timeoutMillis()))
+                        .toMillis(),
                 firstMillis(block),
                 false,
                 rateLimit == null ? 0 : Math.max(0, rateLimit),
-                OcspPeerBlock.takeFrom(block, faults));
-        if (settings.ocspPeer().isOn() && !verify && !map && !alwaysVerifies) {
+                OcspPeerBlock.takeFrom(block, faults),
+                isMutual
+                        ? new PeerNames(
+                                demanded == ClientCertificate.IS_LOGIN, block.takeFlag(KNOWN_URLS), "", List.of())
+                        : PeerNames.ANY);
+        if (settings.ocspPeer().isOn() && !settings.requiresCertificate()) {
             block.fault("ocsp_peer: needs the certificates of clients; add verify: true");
         }
-        readUnsupportedKeys(block);
-        block.finish();
-        boolean asksForTls = settings.clientCertificate() != ClientCertificate.NONE
+        finish(block);
+        boolean asksForTls = demanded != ClientCertificate.NONE
                 || !settings.authorityFile().isEmpty()
+                || !pins.isEmpty()
+                || settings.peerNames().areChecked()
                 || settings.firstMillis() > 0;
-        if (!settings.isOn() && asksForTls && faults.isEmpty()) {
+        if (!settings.isOn() && asksForTls && faults.stream().allMatch(Fault::isWarning)) {
             block.fault("cert_file and key_file are missing; name the certificate of this server and its key");
         }
         return settings;
     }
 
-    /** Keys of nats-server that have no effect on a client port, or enable an unsupported feature. */
-    private static void readUnsupportedKeys(BlockReader block) {
-        block.take("insecure", ValueTypes.BOOL);
-        block.take("allow_insecure_cipher_suites", ValueTypes.BOOL);
-        String key = "verify_cert_and_check_known_urls";
-        ConfigValue value = block.take(key);
-        if (value != null && !FeaturePredicate.isOff(value)) {
-            block.fault(value, key + ": is not supported; remove it");
+    private void takeInapplicableKeys(BlockReader block) {
+        if (port != Port.CLIENTS) {
+            block.ignore("connection_rate_limit", "as in nats-server, it applies only to the port for plain NATS");
         }
+        if (port == Port.SERVERS) {
+            refuse(block, "insecure", "remove it, and name the authority of the other servers in ca_file");
+            block.ignore("ocsp_peer", "as in nats-server, the setting ocsp decides whether servers check each other");
+            block.ignore("handshake_first first immediate", "TLS always begins at the first byte");
+        } else {
+            refuse(block, KNOWN_URLS, "remove it: it is for the ports of routes and gateways");
+            block.ignore("insecure", "it is for connections that a server dials");
+        }
+    }
+
+    /** With pinned certificates, a client without a certificate is refused even if it is optional. */
+    private static ClientCertificate clientCertificate(BlockReader block, Set<String> pins) {
+        String verify = block.takeTextOr("verify", "false");
+        boolean maps = block.takeFlag("verify_and_map");
+        if (verify.equalsIgnoreCase("optional") && !maps) {
+            return pins.isEmpty() ? ClientCertificate.OPTIONAL : ClientCertificate.REQUIRED;
+        }
+        try {
+            ClientCertificate unmapped =
+                    ValueTypes.BOOL.parse(verify) ? ClientCertificate.REQUIRED : ClientCertificate.NONE;
+            return maps ? ClientCertificate.IS_LOGIN : unmapped;
+        } catch (InvalidValueException e) {
+            block.fault("verify: must be true or false, or optional without verify_and_map");
+            return ClientCertificate.REQUIRED;
+        }
+    }
+
+    /**
+     * Reads the rest of a block for connections that this node dials.
+     *
+     * @param path of the block, for errors about the files
+     */
+    public static OutboundTlsSettings readOutbound(BlockReader block, String path, List<Fault> faults) {
+        List<Files> certificates = certificates(block, faults);
+        if (certificates.size() > 1) {
+            block.fault("certs: a node presents one certificate when it dials; remove the others");
+        }
+        Files own = certificates.isEmpty() ? new Files("", "") : certificates.get(0);
+        OutboundTlsSettings settings = new OutboundTlsSettings(
+                new Named(path + ".cert_file", own.certificate()),
+                new Named(path + ".key_file", own.key()),
+                new Named(path + ".ca_file", block.takeTextOr("ca_file", "")),
+                block.takeFlag("insecure"),
+                minVersion(block),
+                cipherSuites(block, faults),
+                pins(block, faults));
+        block.take("verify"); // only insecure turns verification off, in nats-server too
+        block.ignore(
+                "verify_and_map connection_rate_limit " + KNOWN_URLS, "it is for connections that a server accepts");
+        block.ignore("curve_preferences", "a node offers the curves of Java when it dials");
+        finish(block);
+        return settings;
+    }
+
+    private static void finish(BlockReader block) {
+        block.ignore("allow_insecure_cipher_suites", "cipher_suites may name every suite that Java enables");
+        for (String key : List.of("cert_store", "ca_certs_match")) {
+            refuse(
+                    block,
+                    key,
+                    "export the certificates from the store of Windows, and set cert_file, key_file and ca_file");
+        }
+        block.ignore("cert_match cert_match_by cert_match_skip_invalid", "it is for cert_store");
+        block.finish();
     }
 
     private static List<Files> certificates(BlockReader block, List<Fault> faults) {
@@ -175,7 +248,7 @@ public final class TlsType extends NestedType<TlsSettings> {
     }
 
     /** True, "auto", or how long to wait for a client that begins with the handshake. */
-    private static long firstMillis(BlockReader block) {
+    public static long firstMillis(BlockReader block) {
         String text = block.takeTextOr("handshake_first first immediate", "false");
         switch (text.toLowerCase(Locale.ROOT)) {
             case "false", "no", "off" -> {
@@ -213,10 +286,12 @@ public final class TlsType extends NestedType<TlsSettings> {
         if (!value.authorityFile().isEmpty()) {
             parts.add("ca_file: " + ValueTypes.TEXT.show(value.authorityFile()));
         }
-        if (value.clientCertificate() != ClientCertificate.NONE) {
-            parts.add(
-                    (value.clientCertificate() == ClientCertificate.IS_LOGIN ? "verify_and_map" : "verify") + ": true");
+        if (value.requiresCertificate()) {
+            parts.add(value.mapsCertificates() ? "verify_and_map: true" : "verify: true");
+        } else if (value.clientCertificate() == ClientCertificate.OPTIONAL) {
+            parts.add("verify: optional");
         }
+        parts.addAll(show(value.peerNames()));
         parts.add("min_version: \"" + value.minVersion().replace("TLSv", "") + '"');
         if (!value.cipherSuites().isEmpty()) {
             parts.add("cipher_suites: " + value.cipherSuites());
@@ -244,5 +319,17 @@ public final class TlsType extends NestedType<TlsSettings> {
         }
         parts.add("timeout: \"" + GoDuration.print(Duration.ofMillis(value.timeoutMillis())) + '"');
         return "{ " + String.join(", ", parts) + " }";
+    }
+
+    /** The keys that turn these checks on. */
+    public static List<String> show(PeerNames names) {
+        List<String> parts = new ArrayList<>();
+        if (names.mapsUser()) {
+            parts.add("verify_and_map: true");
+        }
+        if (names.checksHosts()) {
+            parts.add(KNOWN_URLS + ": true");
+        }
+        return parts;
     }
 }

@@ -9,6 +9,7 @@ import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.Secret;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -62,6 +63,12 @@ public final class UsersReader {
         }
     }
 
+    /** Ignoring the key would admit clients that bypass the proxy. */
+    public static void refuseProxyRequired(BlockReader block) {
+        NestedType.refuse(
+                block, "proxy_required", "remove it, and admit only the proxy with a firewall or a client certificate");
+    }
+
     /** @param value null if there is no list */
     List<User> read(@Nullable ConfigValue value) {
         List<User> users = new ArrayList<>();
@@ -88,12 +95,13 @@ public final class UsersReader {
     private @Nullable User user(BlockReader block) {
         String name = block.takeText("user username");
         String secret = block.takeText("password pass");
-        // An empty password counts as none. LoginSettings decides which users need one.
+        // An empty password counts as none. LoginSettings decides which users may log in by name.
         Password password = secret == null || secret.isEmpty() ? null : password(block, "password", secret);
         String key = block.takeText("nkey");
         ConfigValue own = block.take("permissions permission authorization");
         Permissions permissions = own == null ? defaults : new PermissionsReader(faults).read(own);
         Set<ConnectionType> types = types(block.take("allowed_connection_types connection_types clients"));
+        refuseProxyRequired(block);
         block.finish();
         if (key != null) {
             Nkey nkey = Nkey.parse(key);

@@ -3,7 +3,6 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.config.AdminConfig;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.security.Authorization;
@@ -39,20 +38,16 @@ final class AdminAuthSettings {
                 || OperatorSettings.areOn(values)
                 || AuthCalloutSettings.service(values) != null
                 || AccountSettings.users(values).findAny().isPresent()
-                || needsCertificate(ServerTlsSettings.build(values))
+                || ServerTlsSettings.build(values).requiresCertificate()
                 || (WebSocketSettings.areOn(values)
                         && hasLogins(values, WebSocketSettings.AUTHORIZATION, WebSocketSettings.TLS))
                 || (MqttSettings.areOn(values) && hasLogins(values, MqttSettings.AUTHORIZATION, MqttSettings.TLS))
                 || hasExternalLogin(values);
     }
 
-    private static boolean needsCertificate(TlsSettings tls) {
-        return tls.clientCertificate() != ClientCertificate.NONE;
-    }
-
     private static boolean hasLogins(SettingValues values, Setting<Authorization> block, Setting<TlsSettings> tls) {
         Authorization own = values.find(block);
-        return (own != null && !own.users().isEmpty()) || needsCertificate(values.get(tls));
+        return (own != null && !own.users().isEmpty()) || values.get(tls).requiresCertificate();
     }
 
     /** If the node connects without credentials, any other process of its machine can too, and gets the same permissions. */

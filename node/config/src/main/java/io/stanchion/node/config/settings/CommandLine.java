@@ -127,6 +127,11 @@ record CommandLine(
                 case "h", "help", "help_tls" -> ask(Request.HELP);
                 case "v", "version" -> ask(Request.VERSION);
                 case "t" -> ask(Request.TEST_CONFIG);
+                case "test_reload" -> {
+                    errors.add(
+                            "-test_reload: is not supported; check the new file with -t. A reload logs the settings that need a restart");
+                    rest.clear();
+                }
                 case "DV", "DVV" -> addAll(flag, value, SettingDefinitions.DEBUG, SettingDefinitions.TRACE);
                 case "SDV" -> addAll(flag, value, SettingDefinitions.SD, SettingDefinitions.SV);
                 case "c", "config" -> configFile = readText(flag, value, configFile);

@@ -12,6 +12,9 @@ import java.util.stream.Collectors;
 
 /** Validates constraints between several settings. */
 final class ConfigValidator {
+    private static final long PAYLOAD_BYTES_MAX = 64L << 20;
+    private static final long CONTROL_LINE_BYTES_MAX = 1L << 20;
+
     private final SettingValues values;
     private final ConfigErrors errors;
 
@@ -21,6 +24,8 @@ final class ConfigValidator {
     }
 
     void check() {
+        values.check(() -> lower(SettingDefinitions.MAX_PAYLOAD, PAYLOAD_BYTES_MAX));
+        values.check(() -> lower(SettingDefinitions.MAX_CONTROL_LINE, CONTROL_LINE_BYTES_MAX));
         values.check(this::checkPayload);
         values.check(this::checkElectionTimeouts);
         values.check(this::checkLameDuck);
@@ -47,6 +52,17 @@ final class ConfigValidator {
         PerChannelLimits sections = values.find(StoreLimitSettings.CHANNELS);
         if (sections != null) {
             sections.check(values, errors);
+        }
+    }
+
+    /** Files of nats-server often have a far higher limit than their clients need. */
+    private void lower(Setting<Long> limit, long bytesMax) {
+        if (values.get(limit) > bytesMax) {
+            errors.warn(
+                    values.locationOf(limit),
+                    limit.name() + ": lowered from " + values.show(limit) + " to "
+                            + limit.type().show(bytesMax) + ", the most that this server supports");
+            values.put(limit, bytesMax, values.locationOf(limit));
         }
     }
 

@@ -54,7 +54,7 @@ final class DefaultDomainSettings {
         }
 
         @Override
-        protected Map<String, String> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+        public Map<String, String> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
             if (!(value instanceof ConfigValue.Block block)) {
                 throw invalidValue(value);
             }

@@ -91,6 +91,15 @@ final class FaultToleranceSettings {
         }
         if (usesRoutes(values)) {
             checkAddresses(values, errors);
+            for (String key : List.of("authorization", "tls", "permissions")) {
+                inBlock(values, key)
+                        .filter(value -> !FeaturePredicate.isOff(value))
+                        .forEach(value -> errors.warn(
+                                value.location(),
+                                "cluster." + key
+                                        + ": no effect here: the port carries only the probes of the group,"
+                                        + " and streaming.ft_secret authenticates them"));
+            }
         }
     }
 

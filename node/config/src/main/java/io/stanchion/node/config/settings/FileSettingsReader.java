@@ -2,7 +2,6 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.node.config.security.Authorization;
-import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.PermissionsReader;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -17,8 +16,11 @@ import io.stanchion.node.config.syntax.Suggestions;
 import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -90,7 +92,7 @@ final class FileSettingsReader {
                 section == Section.TOP && key.equals(Section.ROUTES.path()) && RouteSettings.areAskedFor(entry.value());
         Section inner = isRoutes ? Section.ROUTES : SettingDefinitions.blockIn(section, key);
         boolean isStoreDir = section == Section.TOP
-                && key.equals(JetStreamBlock.STORE_DIR.name()); // also valid outside of its block
+                && (key.equals("store_dir") || key.equals("storedir")); // also valid outside of its block
         Optional<Setting<?>> setting = SettingDefinitions.byName(isStoreDir ? Section.JETSTREAM : section, key);
         Optional<UnsupportedSetting<?>> unsupported = UnsupportedSettings.byName(section, key);
         if (entry.value() instanceof Unreadable) {
@@ -142,19 +144,24 @@ final class FileSettingsReader {
 
     private <T> void readSetting(Setting<T> setting, Entry entry) {
         SourceLocation location = entry.value().location();
+        if (SettingDefinitions.selectsDefault(setting, entry.value())) {
+            values.forget(setting);
+            return;
+        }
         try {
-            T value = setting.type().read(entry.value());
+            List<Fault> faults = new ArrayList<>();
+            T value = setting.type().read(entry.value(), faults);
+            InvalidValueException.throwIfAny(faults);
+            faults.forEach(warning -> errors.warn(
+                    Objects.requireNonNullElse(warning.location(), location),
+                    setting.path() + ": " + warning.message()));
             values.put(setting, value, location);
             if (value instanceof HostPort address) {
                 readAddress(setting, address, location);
-            } else if (value instanceof Authorization authorization && authorization.isSingle()) {
-                AuthorizationType.warnOfIgnoredPermissions(entry.value(), errors);
             } else if (value instanceof Authorization
                     || value instanceof Permissions
                     || setting.equals(AccountSettings.ACCOUNTS)) {
                 PermissionsReader.warnOfEmptyLists(entry.key(), entry.value(), errors);
-            } else if (setting.equals(LeafSettings.REMOTES)) {
-                LeafRemotesType.warnOfIgnoredKeys(entry.value(), errors);
             }
         } catch (InvalidValueException e) {
             report(setting, entry, e);
@@ -162,7 +169,7 @@ final class FileSettingsReader {
     }
 
     private void report(Setting<?> setting, Entry entry, InvalidValueException invalid) {
-        for (InvalidValueException.Fault fault : invalid.faults()) {
+        for (Fault fault : invalid.faults()) {
             SourceLocation where = fault.location() == null ? entry.value().location() : fault.location();
             errors.add(where, setting.path(), fault.message());
         }

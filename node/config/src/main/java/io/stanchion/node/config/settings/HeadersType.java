@@ -23,7 +23,7 @@ final class HeadersType extends NestedType<Map<String, String>> {
     }
 
     @Override
-    protected Map<String, String> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public Map<String, String> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }

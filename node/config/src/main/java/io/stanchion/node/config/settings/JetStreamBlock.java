@@ -88,6 +88,11 @@ final class JetStreamBlock {
             limit("max_ack_pending", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each consumer, 0 for no limit");
     static final Setting<Integer> MAX_REQUEST_BATCH = limit(
             "max_request_batch", ValueTypes.count(0, Integer.MAX_VALUE), 0, "of each pull request, 0 for no limit");
+    static final Setting<Integer> DEFAULT_MAX_CONSUMERS = limit(
+            "default_max_consumers",
+            ValueTypes.count(0, Integer.MAX_VALUE),
+            0,
+            "of each stream without another limit, 0 for no limit");
     static final Setting<Duration> DUPLICATE_WINDOW = limit(
             "duplicate_window", ValueTypes.duration(Duration.ZERO), Duration.ZERO, "of each stream, 0 for no limit");
 
@@ -117,6 +122,7 @@ final class JetStreamBlock {
             DEAD_LETTERS,
             MAX_ACK_PENDING,
             MAX_REQUEST_BATCH,
+            DEFAULT_MAX_CONSUMERS,
             DUPLICATE_WINDOW,
             BATCHES_PER_STREAM,
             BATCHES,
@@ -362,6 +368,7 @@ final class JetStreamBlock {
                 .setMaxStorageBytes(replicatedSize(values.get(MAX_FILE)))
                 .setMaxAckPending(values.get(MAX_ACK_PENDING))
                 .setMaxRequestBatch(values.get(MAX_REQUEST_BATCH))
+                .setDefaultMaxConsumers(values.get(DEFAULT_MAX_CONSUMERS))
                 .setMaxDuplicateWindowNanos(values.get(DUPLICATE_WINDOW).toNanos())
                 .addAllAccounts(limitsOfAccounts(values))
                 .addAllExpose(values.get(EXPOSE))

@@ -10,6 +10,7 @@ import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.ValueTypes;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class JetStreamClusterSettings {
     private static final Setting<Boolean> ADOPTED = Setting.of(Section.ROUTES, "", ValueTypes.BOOL, false, "");
 
     private static final Pattern NOT_IN_ID = Pattern.compile("[^A-Za-z0-9_-]");
+
+    private static final Set<String> TUNING_OF_ROUTES =
+            Set.of("ping_interval", "ping_max", "write_deadline", "connect_retries");
 
     private JetStreamClusterSettings() {}
 
@@ -72,7 +76,12 @@ final class JetStreamClusterSettings {
                 String key = entry.key().toLowerCase(Locale.ROOT);
                 boolean isOfStreaming = !key.equals(ClusterSettings.PEERS.name())
                         && SettingDefinitions.byName(Section.CLUSTER, key).isPresent();
-                if (!NatsClusterBlock.isAddressKey(key)) {
+                if (TUNING_OF_ROUTES.contains(key)) {
+                    errors.warn(
+                            entry.location(),
+                            "cluster." + key
+                                    + ": no effect here: the connections between nodes have their own timeouts and retries");
+                } else if (!NatsClusterBlock.isAddressKey(key)) {
                     reader.read(isOfStreaming ? Section.CLUSTER : Section.ROUTES, block.map(), entry);
                 }
             }

@@ -25,7 +25,7 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
     }
 
     @Override
-    protected LeafConfig.Authorization read(ConfigValue value, List<Fault> faults) {
+    public LeafConfig.Authorization read(ConfigValue value, List<Fault> faults) {
         BlockReader block = new BlockReader(value, faults);
         String account = block.takeTextOr("account", "");
         Duration timeout = seconds(block, "timeout", ServerLogin.NONE.timeout());
@@ -55,7 +55,7 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
         String name = block.takeTextOr("user username", "");
         Password password = UsersReader.password(block, "password pass");
         String key = block.takeTextOr("nkey", "");
-        refuse(block, "proxy_required", "remove it");
+        UsersReader.refuseProxyRequired(block);
         for (String unsupported : List.of("token", "permissions")) {
             refuse(block, unsupported, "remove this block authorization, so that leaf nodes log in like clients");
         }

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
+import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.WebSocketOffer;
 import io.stanchion.node.config.type.Secret;
 import java.time.Duration;
@@ -32,7 +33,7 @@ record LeafRemoteEntry(
         WebSocketOffer webSocket,
         boolean isDisabled) {
 
-    LeafRemoteConfig build(Duration commonDialTimeout) {
+    LeafRemoteConfig build(Duration commonDialTimeout, TlsSettings ofPort) {
         return new LeafRemoteConfig(
                 urls,
                 account.isEmpty() ? Account.GLOBAL : account,
@@ -41,7 +42,7 @@ record LeafRemoteEntry(
                 tls == null
                         ? null
                         : new LeafRemoteConfig.Tls(
-                                tls.files(), tls.timeout().toMillis(), tls.isFirst(), tls.ocspPeer()),
+                                tls.files().orPinsOf(ofPort), tls.timeout().toMillis(), tls.isFirst(), tls.ocspPeer()),
                 denyImports,
                 denyExports,
                 noRandomize,

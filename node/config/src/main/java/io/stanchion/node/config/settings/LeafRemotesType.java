@@ -7,51 +7,26 @@ import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.NkeyPair;
 import io.stanchion.gateway.websocket.WebSocketOffer;
-import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
-import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** The list {@code leafnodes.remotes}. */
 final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
     private static final UrlsType URLS = new UrlsType(LeafConfig.PORT, true);
     private static final Duration FIRST_INFO_TIMEOUT = Duration.ofMillis(LeafRemoteConfig.FIRST_INFO_TIMEOUT_MILLIS);
 
-    /** The keys of nats-server without effect, with the reason. */
-    private static final Map<String, String> IGNORED = new TreeMap<>(Map.of(
-            "compression", "links are not compressed",
-            "jetstream_cluster_migrate js_cluster_migrate", "streams do not move between nodes"));
-
     LeafRemotesType() {
         super("a list like [{ url: \"nats://host:7422\" }]");
     }
 
-    /** @param remotes a valid value of this type */
-    static void warnOfIgnoredKeys(ConfigValue remotes, ConfigErrors errors) {
-        for (ConfigValue element : blocks(remotes, new ArrayList<>())) {
-            BlockReader block = new BlockReader(element, new ArrayList<>());
-            IGNORED.forEach((names, reason) -> {
-                ConfigValue value = block.take(names);
-                if (value != null && !FeaturePredicate.isOff(value)) {
-                    errors.warn(
-                            value.location(),
-                            "leafnodes.remotes: " + names.split(" ", -1)[0] + ": no effect here: " + reason);
-                }
-            });
-        }
-    }
-
     @Override
-    protected List<LeafRemoteEntry> read(ConfigValue value, List<Fault> faults) {
+    public List<LeafRemoteEntry> read(ConfigValue value, List<Fault> faults) {
         return blocks(value, faults).stream()
                 .map(element -> remote(new BlockReader(element, faults), faults))
                 .toList();
@@ -84,7 +59,8 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
         for (String key : List.of("user username", "password pass", "token")) {
             refuse(block, key, "put the login into the URL, like \"nats://user:password@host\"");
         }
-        IGNORED.keySet().forEach(block::takeUnlisted);
+        block.ignore("compression", "links are not compressed");
+        block.ignore("jetstream_cluster_migrate js_cluster_migrate", "streams do not move between nodes");
         block.finish();
         if (!remote.seed().isEmpty()) {
             NkeyPair key = NkeyPair.parse(remote.seed().value());

@@ -7,7 +7,6 @@ import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -36,7 +35,7 @@ final class LeafSettings {
     static final Setting<Boolean> NO_ADVERTISE =
             PORT.reloaded("no_advertise", ValueTypes.BOOL, false, "hide the other nodes from leaf nodes");
     static final Setting<TlsSettings> TLS =
-            PORT.reloaded("tls", new TlsType(), TlsSettings.OFF, "certificate for this port");
+            PORT.reloaded("tls", new TlsType(TlsType.Port.OTHER), TlsSettings.OFF, "certificate for this port");
     static final Setting<String> MIN_VERSION =
             PORT.reloaded("min_version minimum_version", ValueTypes.TEXT, "", "the oldest server that may connect");
     static final Setting<LeafConfig.Authorization> AUTHORIZATION = PORT.reloaded(
@@ -73,7 +72,7 @@ final class LeafSettings {
     static boolean haveLogins(SettingValues values) {
         return PORT.isOpen(values)
                 && (!values.get(AUTHORIZATION).users().isEmpty()
-                        || values.get(TLS).clientCertificate() != ClientCertificate.NONE);
+                        || values.get(TLS).requiresCertificate());
     }
 
     /** The accounts of the remotes, and of the users that only the port has. */
@@ -89,7 +88,7 @@ final class LeafSettings {
         return new LeafConfig(
                 PORT.isOpen(values) ? listener(values) : LeafConfig.Listener.OFF,
                 enabled(values).stream()
-                        .map(remote -> remote.build(values.get(DIAL_TIMEOUT)))
+                        .map(remote -> remote.build(values.get(DIAL_TIMEOUT), values.get(TLS)))
                         .toList(),
                 values.get(RECONNECT).toMillis(),
                 timeouts.pingIntervalMillis(),
@@ -105,7 +104,17 @@ final class LeafSettings {
                 values.get(NO_ADVERTISE),
                 values.get(TLS),
                 values.get(MIN_VERSION).replace("v", ""),
-                values.get(AUTHORIZATION));
+                logins(values));
+    }
+
+    private static LeafConfig.Authorization logins(SettingValues values) {
+        LeafConfig.Authorization given = values.get(AUTHORIZATION);
+        return values.get(TLS).mapsCertificates()
+                ? given
+                : new LeafConfig.Authorization(
+                        given.users().stream().map(User::withLoginByName).toList(),
+                        given.account(),
+                        given.timeoutMillis());
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -113,6 +122,8 @@ final class LeafSettings {
         if (!PORT.isOpen(values)) {
             Stream.of(PORT.host, ADVERTISE, TLS, AUTHORIZATION, MIN_VERSION)
                     .filter(values::isSet)
+                    .filter(setting ->
+                            !setting.equals(TLS) || values.get(TLS).pinnedKeys().isEmpty())
                     .forEach(setting -> errors.warn(
                             values.locationOf(setting),
                             "leafnodes." + setting.name() + ": no effect here: it is for leaf nodes that connect to"
@@ -127,7 +138,7 @@ final class LeafSettings {
         boolean haveClientsUsers = OperatorSettings.areOn(values)
                 || AuthCalloutSettings.service(values) != null
                 || AccountSettings.users(values).findAny().isPresent();
-        boolean needClientsCertificates = ServerTlsSettings.build(values).clientCertificate() != ClientCertificate.NONE;
+        boolean needClientsCertificates = ServerTlsSettings.build(values).requiresCertificate();
         if (needClientsCertificates && !haveClientsUsers && !haveLogins(values)) {
             errors.add(
                     values.locationOf(PORT.port),
@@ -138,20 +149,14 @@ final class LeafSettings {
     }
 
     private static void checkUsers(SettingValues values, ConfigErrors errors) {
-        LeafConfig.Authorization logins = values.get(AUTHORIZATION);
+        LeafConfig.Authorization logins = logins(values);
         SourceLocation location = values.locationOf(AUTHORIZATION);
         String key = "leafnodes.authorization";
         if (OperatorSettings.areOn(values) && !logins.users().isEmpty()) {
             errors.add(location, key, "with an operator, leaf nodes log in with JWTs; remove the users");
             return;
         }
-        if (values.get(TLS).clientCertificate() != ClientCertificate.IS_LOGIN
-                && logins.users().stream().anyMatch(user -> user.password() == null && user.nkey() == null)) {
-            errors.add(
-                    location,
-                    key,
-                    "a user needs a password; a name alone is enough only with tls { verify_and_map: true }");
-        }
+        LoginSettings.checkLogins(AUTHORIZATION, logins.users(), values, errors);
         Stream.concat(Stream.of(logins.account()), logins.users().stream().map(User::account))
                 .filter(account -> !account.isEmpty())
                 .distinct()
@@ -163,8 +168,14 @@ final class LeafSettings {
         String key = "leafnodes.remotes";
         Set<String> names = new HashSet<>();
         for (LeafRemoteEntry remote : enabled(values)) {
-            LeafRemoteConfig built = remote.build(values.get(DIAL_TIMEOUT));
+            LeafRemoteConfig built = remote.build(values.get(DIAL_TIMEOUT), values.get(TLS));
             checkAccount(built.account(), REMOTES, values, errors);
+            if (remote.tls() == null && !values.get(TLS).pinnedKeys().isEmpty()) {
+                errors.warn(
+                        location,
+                        key
+                                + ": leafnodes.tls.pinned_certs has no effect on a remote without a block tls; add tls {} to it");
+            }
             if (!names.add(built.account()
                     + built.urls().stream()
                             .map(LinkUrl::addressAndPath)

@@ -2,10 +2,12 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.InvalidValueException;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.GoDuration;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -37,6 +39,11 @@ record LimitType<T extends Comparable<T>>(ValueType<T> type, T zero, String what
     @Override
     public T read(ConfigValue value) throws InvalidValueException {
         return checked(type.read(value));
+    }
+
+    @Override
+    public T read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+        return checked(type.read(value, faults));
     }
 
     private T checked(T value) throws InvalidValueException {

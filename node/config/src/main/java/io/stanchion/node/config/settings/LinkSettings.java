@@ -149,8 +149,10 @@ final class LinkSettings {
             Setting<TlsSettings> tlsSetting,
             SettingValues values,
             ConfigErrors errors) {
+        ServerLogin.check(login, tlsSetting, values, errors);
         TlsSettings tls = values.get(tlsSetting);
         boolean hasLogin = !values.get(login).user().isEmpty()
+                || tls.peerNames().areChecked()
                 || !tls.authorityFile().isEmpty()
                 || !tls.pinnedKeys().isEmpty();
         if (block.isOpen(values)

@@ -1,15 +1,17 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
-import io.stanchion.gateway.security.tls.TlsSettings.ClientCertificate;
+import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The authentication settings, merged from the file and the command line. */
@@ -21,8 +23,7 @@ final class LoginSettings {
      * send these credentials.
      */
     static void adoptFlags(SettingValues values, ConfigErrors errors) {
-        // With accounts, it says in which of them streaming is, see AccountSettings.
-        boolean isServer = values.get(ExternalNatsSettings.NATS_SERVER).isEmpty() && !AccountSettings.haveUsers(values);
+        boolean isServer = values.get(ExternalNatsSettings.NATS_SERVER).isEmpty();
         List<Setting<?>> given = Stream.<Setting<?>>of(
                         ExternalNatsSettings.USERNAME, ExternalNatsSettings.PASSWORD, ExternalNatsSettings.TOKEN)
                 .filter(setting ->
@@ -35,10 +36,18 @@ final class LoginSettings {
         String user = values.get(ExternalNatsSettings.USERNAME);
         String password = values.get(ExternalNatsSettings.PASSWORD).value();
         String token = values.get(ExternalNatsSettings.TOKEN).value();
-        Authorization inFile = values.find(SettingDefinitions.AUTHORIZATION);
-        if (inFile != null && inFile.users().size() > 1) {
-            errors.add(location, "the file has several users; write this one into their list");
-        } else if (user.isEmpty() != password.isEmpty()) {
+        if (AccountSettings.haveUsers(values)
+                && token.isEmpty()
+                && listedUsers(values).stream().anyMatch(listed -> listed.name().equals(user))) {
+            return; // the user selects the account of streaming, see AccountSettings
+        }
+        if (!user.isEmpty()
+                && token.isEmpty()
+                && listedUsers(values).stream().anyMatch(listed -> listed.nkey() == null)) {
+            errors.warn(
+                    location,
+                    "no effect here: as in nats-server, the users in the file decide who may connect; write this user into their list");
+        } else if (user.isEmpty() && !password.isEmpty()) {
             errors.add(location, "-user and -pass must be set together");
         } else if (!user.isEmpty() && !token.isEmpty()) {
             errors.add(location, "-auth is a token, which clients send instead of a user and password; remove one");
@@ -48,16 +57,36 @@ final class LoginSettings {
         given.forEach(values::forget);
     }
 
+    /** The users that a flag does not replace. */
+    private static List<User> listedUsers(SettingValues values) {
+        Authorization inFile = values.find(SettingDefinitions.AUTHORIZATION);
+        return inFile != null && inFile.isSingle()
+                ? List.of()
+                : AccountSettings.users(values).toList();
+    }
+
     private static void adopt(
             String user, String secret, SourceLocation location, SettingValues values, ConfigErrors errors) {
         Authorization inFile = values.find(SettingDefinitions.AUTHORIZATION);
         Duration timeout = inFile == null ? Duration.ofMillis(Authenticator.TIMEOUT_MILLIS) : inFile.timeout();
         try {
-            Password password = Password.of(secret);
-            User single = user.isEmpty() ? User.withToken(password) : User.withPassword(user, password);
+            List<User> users = new ArrayList<>(inFile == null || inFile.isSingle() ? List.of() : inFile.users());
+            users.add(
+                    user.isEmpty()
+                            ? User.withToken(Password.of(secret))
+                            : new User(
+                                    user,
+                                    secret.isEmpty() ? null : Password.of(secret),
+                                    null,
+                                    Permissions.ALL,
+                                    Set.of()));
             values.put(
                     SettingDefinitions.AUTHORIZATION,
-                    new Authorization(List.of(single), true, timeout, AuthCalloutSettings.service(values)),
+                    new Authorization(
+                            List.copyOf(users),
+                            listedUsers(values).isEmpty(),
+                            timeout,
+                            AuthCalloutSettings.service(values)),
                     location);
         } catch (IllegalArgumentException e) {
             errors.add(location, "the password " + e.getMessage());
@@ -68,25 +97,20 @@ final class LoginSettings {
         if (OperatorSettings.areOn(values)) {
             return; // there are no users
         }
-        boolean byCertificate = values.get(SettingDefinitions.TLS).clientCertificate() == ClientCertificate.IS_LOGIN;
-        boolean webByCertificate = values.get(WebSocketSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN;
-        checkUsers(SettingDefinitions.AUTHORIZATION, byCertificate || webByCertificate, values, errors);
-        checkUsers(WebSocketSettings.AUTHORIZATION, webByCertificate, values, errors);
-        if (!byCertificate && !webByCertificate) {
-            checkLogins(
-                    AccountSettings.ACCOUNTS,
-                    values.get(AccountSettings.ACCOUNTS).users(),
-                    values,
-                    errors);
+        for (Setting<Authorization> block : List.of(
+                SettingDefinitions.AUTHORIZATION, WebSocketSettings.AUTHORIZATION, MqttSettings.AUTHORIZATION)) {
+            if (values.isSet(block)) {
+                checkLogins(block, withLoginsByName(values.get(block).users().stream(), values), values, errors);
+            }
         }
+        checkLogins(
+                AccountSettings.ACCOUNTS,
+                withLoginsByName(values.get(AccountSettings.ACCOUNTS).users(), values),
+                values,
+                errors);
         List<User> common = AccountSettings.users(values).toList();
         Authorization web = values.find(WebSocketSettings.AUTHORIZATION);
         Authorization mqtt = values.find(MqttSettings.AUTHORIZATION);
-        checkUsers(
-                MqttSettings.AUTHORIZATION,
-                values.get(MqttSettings.TLS).clientCertificate() == ClientCertificate.IS_LOGIN,
-                values,
-                errors);
         checkNoAuthUser(
                 MqttSettings.NO_AUTH_USER,
                 mqtt == null || mqtt.users().isEmpty() ? common : mqtt.users(),
@@ -100,50 +124,50 @@ final class LoginSettings {
                 errors);
     }
 
-    private static void checkUsers(
-            Setting<Authorization> setting, boolean byCertificate, SettingValues values, ConfigErrors errors) {
-        Authorization authorization = values.find(setting);
-        if (authorization != null && !byCertificate) {
-            checkLogins(setting, authorization.users().stream(), values, errors);
-        }
-    }
-
-    private static void checkLogins(Setting<?> setting, Stream<User> users, SettingValues values, ConfigErrors errors) {
-        List<String> names = users.filter(user -> lacksCredentials(user, values))
-                .map(User::name)
-                .toList();
-        if (names.isEmpty()) {
-            return;
-        }
-        if (names.contains("")
-                || setting.equals(WebSocketSettings.AUTHORIZATION)
-                || setting.equals(MqttSettings.AUTHORIZATION)) {
+    /** A missing password is often a mistake, except for a {@code no_auth_user}. */
+    static void checkLogins(Setting<?> setting, List<User> users, SettingValues values, ConfigErrors errors) {
+        if (users.stream().anyMatch(user -> user.name().isEmpty() && user.password() == null)) {
             errors.add(
                     values.locationOf(setting),
                     setting.path(),
                     "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}");
-        } else if (!mapsCertificates(values)) {
-            errors.warn(
-                    values.locationOf(setting),
-                    setting.path() + ": unlike in nats-server, a name alone is no login, so nobody can log in as "
-                            + String.join(", ", names) + "; add a password");
         }
-    }
-
-    /** The {@code no_auth_user} needs none. */
-    private static boolean lacksCredentials(User user, SettingValues values) {
         List<String> guests = List.of(
                 values.get(SettingDefinitions.NO_AUTH_USER),
                 values.get(WebSocketSettings.NO_AUTH_USER),
                 values.get(MqttSettings.NO_AUTH_USER));
-        return user.password() == null
-                && user.nkey() == null
-                && (user.name().isEmpty() || !guests.contains(user.name()));
+        List<String> names = users.stream()
+                .filter(User::logsInByName)
+                .map(User::name)
+                .filter(name -> !guests.contains(name))
+                .toList();
+        if (!names.isEmpty()) {
+            errors.warn(
+                    values.locationOf(setting),
+                    setting.path() + ": anybody who knows the name can log in as " + String.join(", ", names)
+                            + "; add a password");
+        }
     }
 
-    private static boolean mapsCertificates(SettingValues values) {
-        return Stream.of(SettingDefinitions.TLS, WebSocketSettings.TLS, MqttSettings.TLS, LeafSettings.TLS)
-                .anyMatch(tls -> values.get(tls).clientCertificate() == ClientCertificate.IS_LOGIN);
+    /** A user without a password logs in by name, unless some port could map a certificate to it. Other ports must not bypass that certificate. */
+    static List<User> withLoginsByName(Stream<User> users, SettingValues values) {
+        List<ConnectionType> mapped = new ArrayList<>();
+        if (values.get(SettingDefinitions.TLS).mapsCertificates()) {
+            mapped.add(ConnectionType.STANDARD);
+        }
+        if (WebSocketSettings.areOn(values) && values.get(WebSocketSettings.TLS).mapsCertificates()) {
+            mapped.addAll(List.of(ConnectionType.WEBSOCKET, ConnectionType.MQTT_WS));
+        }
+        if (MqttSettings.areOn(values) && values.get(MqttSettings.TLS).mapsCertificates()) {
+            mapped.addAll(List.of(ConnectionType.MQTT, ConnectionType.MQTT_WS));
+        }
+        if (LeafSettings.PORT.isOpen(values)
+                && values.get(LeafSettings.TLS).mapsCertificates()
+                && values.get(LeafSettings.AUTHORIZATION).users().isEmpty()) {
+            mapped.addAll(List.of(ConnectionType.LEAFNODE, ConnectionType.LEAFNODE_WS));
+        }
+        return users.map(user -> mapped.stream().anyMatch(user::mayConnectBy) ? user : user.withLoginByName())
+                .toList();
     }
 
     private static void checkNoAuthUser(
@@ -175,7 +199,7 @@ final class LoginSettings {
      * the global account. Any block {@code authorization} disables that, even one with only a timeout.
      */
     static List<User> users(SettingValues values) {
-        List<User> users = new ArrayList<>(AccountSettings.users(values).toList());
+        List<User> users = new ArrayList<>(withLoginsByName(AccountSettings.users(values), values));
         List<String> accounts = values.get(AccountSettings.ACCOUNTS).names();
         boolean isForOperators = accounts.equals(List.of(values.get(AccountSettings.SYSTEM)))
                 && values.find(SettingDefinitions.AUTHORIZATION) == null

@@ -26,7 +26,8 @@ final class MqttSettings {
     static final Setting<String> HOST = add("host net", ValueTypes.TEXT, "0.0.0.0", "address for MQTT");
     static final Setting<Integer> PORT =
             add("port", ValueTypes.PORT, 0, "port for MQTT, -1 for any free one, off if not given");
-    static final Setting<TlsSettings> TLS = add("tls", new TlsType(), TlsSettings.OFF, "certificate for this port");
+    static final Setting<TlsSettings> TLS =
+            add("tls", new TlsType(TlsType.Port.OTHER), TlsSettings.OFF, "certificate for this port");
     static final Setting<Authorization> AUTHORIZATION = add(
             "authorization authentication",
             new AuthorizationType(),

@@ -3,6 +3,7 @@ package io.stanchion.node.config.settings;
 import io.stanchion.gateway.connection.ConnectionLimits;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
+import io.stanchion.gateway.security.tls.PeerNames;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.ClusterConfig;
 import io.stanchion.node.config.ClusterConfig.Member;
@@ -26,6 +27,7 @@ import io.stanchion.node.config.StreamingConfig.Disk;
 import io.stanchion.node.config.StreamingConfig.Heartbeats;
 import io.stanchion.node.config.StreamingConfig.Limits;
 import io.stanchion.node.config.StreamingConfig.LogBudget;
+import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.SourceLocation;
 import io.stanchion.node.config.type.HostPort;
@@ -97,6 +99,7 @@ final class NodeConfigBuilder {
                         values.get(SettingDefinitions.HOST),
                         port == 0 ? GatewayConfig.defaults().port() : port)
                 .clientAdvertise(values.get(SettingDefinitions.CLIENT_ADVERTISE))
+                .proxyProtocol(values.get(SettingDefinitions.PROXY_PROTOCOL))
                 .names(serverName(), clusterNameForClients())
                 .connectionsMax(values.get(SettingDefinitions.MAX_CONNECTIONS))
                 .tracedBytesMax(values.get(SettingDefinitions.MAX_TRACED_MSG_LEN))
@@ -417,7 +420,12 @@ final class NodeConfigBuilder {
         if (!values.get(ClusterSettings.PEER_CERT_FILE).isEmpty()) {
             lines.add(indent + "tls {");
             addSection(Section.CLUSTER_TLS, indent + "  ", lines);
+            PeerNames names = RouteCredentials.peerNames(values);
+            TlsType.show(names).forEach(line -> lines.add(indent + "  " + line));
             lines.add(indent + "}");
+            if (!names.user().isEmpty()) {
+                lines.add(indent + "authorization { user: " + ValueTypes.TEXT.show(names.user()) + " }");
+            }
         }
     }
 

@@ -25,6 +25,7 @@ import io.stanchion.node.config.security.ResolverTlsType;
 import io.stanchion.node.config.security.ResolverType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
+import io.stanchion.node.config.syntax.SourceLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,13 @@ final class OperatorSettings {
             new OperatorsType(),
             List.of(),
             "JWT of the operator whose accounts may connect, or a file with it");
+    static final Setting<List<String>> TRUSTED_KEYS = Setting.of(
+            Section.TOP,
+            ReloadScope.CLIENTS,
+            "trusted_keys trusted",
+            new StringListType("the public key of an operator, or a list of them"),
+            List.of(),
+            "keys that may issue accounts, instead of operator");
     static final Setting<ResolverConfig> RESOLVER = Setting.of(
             Section.TOP,
             "resolver account_resolver accounts_resolver",
@@ -68,12 +76,12 @@ final class OperatorSettings {
             List.of(),
             "the only accounts that may connect; all if not given");
 
-    static final List<Setting<?>> ALL = List.of(OPERATORS, RESOLVER, RESOLVER_TLS, PRELOAD, PINNED);
+    static final List<Setting<?>> ALL = List.of(OPERATORS, TRUSTED_KEYS, RESOLVER, RESOLVER_TLS, PRELOAD, PINNED);
 
     private OperatorSettings() {}
 
     static boolean areOn(SettingValues values) {
-        return !values.get(OPERATORS).isEmpty();
+        return !values.get(OPERATORS).isEmpty() || !values.get(TRUSTED_KEYS).isEmpty();
     }
 
     /** With a single operator, its JWT names the system account and the account server, unless the configuration does. */
@@ -113,7 +121,9 @@ final class OperatorSettings {
             }
             return;
         }
-        if (values.find(RESOLVER) == null) {
+        if (!values.get(TRUSTED_KEYS).isEmpty()) {
+            checkTrustedKeys(values, errors);
+        } else if (values.find(RESOLVER) == null) {
             errors.add(
                     values.locationOf(OPERATORS),
                     OPERATORS.name(),
@@ -122,11 +132,32 @@ final class OperatorSettings {
         }
         checkAccountServer(values, errors);
         checkConflicts(values, errors);
+        Stream.of(WebSocketSettings.AUTHORIZATION, MqttSettings.AUTHORIZATION)
+                .filter(values::isSet)
+                .forEach(
+                        block -> errors.warn(
+                                values.locationOf(block),
+                                block.path()
+                                        + ": no effect here: with an operator, all ports have the timeout of the top-level authorization"));
         checkSystemAccount(values, errors);
         values.get(OPERATORS).forEach(operator -> checkVersion(operator, values, errors));
         checkPreload(values, errors);
         checkKeys(PINNED, values.get(PINNED), values, errors);
         checkStreaming(values, errors);
+    }
+
+    private static void checkTrustedKeys(SettingValues values, ConfigErrors errors) {
+        SourceLocation location = values.locationOf(TRUSTED_KEYS);
+        if (!values.get(OPERATORS).isEmpty()) {
+            errors.add(location, TRUSTED_KEYS.name(), "cannot be combined with operator; remove one of the two");
+        } else if (values.get(TRUSTED_KEYS).stream().anyMatch(key -> Nkey.parse(Role.OPERATOR, key) == null)) {
+            errors.add(
+                    location,
+                    TRUSTED_KEYS.name(),
+                    "is not the public key of an operator, which begins with O and has 56 characters");
+        } else if (values.find(RESOLVER) == null && values.get(PRELOAD).isEmpty()) {
+            errors.warn(location, "trusted_keys: no client can connect, because no account is known; add a resolver");
+        }
     }
 
     private static void checkAccountServer(SettingValues values, ConfigErrors errors) {
@@ -150,7 +181,7 @@ final class OperatorSettings {
             checkKeys(AccountSettings.STREAMING, List.of(account), values, errors);
         } else if (values.get(ExternalNatsSettings.NATS_SERVER).isEmpty()) {
             errors.warn(
-                    values.locationOf(OPERATORS),
+                    values.locationOf(values.isSet(OPERATORS) ? OPERATORS : TRUSTED_KEYS),
                     "no client can use streaming, because no account is named for it; write streaming { account: ... } with the"
                             + " public key of the account");
         }
@@ -264,8 +295,11 @@ final class OperatorSettings {
     }
 
     private static TrustedOperators trustedOperators(SettingValues values) {
-        return TrustedOperators.of(
-                values.get(OPERATORS), values.get(AccountSettings.SYSTEM), Set.copyOf(values.get(PINNED)));
+        String system = values.get(AccountSettings.SYSTEM);
+        Set<String> pinned = Set.copyOf(values.get(PINNED));
+        return values.get(OPERATORS).isEmpty()
+                ? new TrustedOperators(Set.copyOf(values.get(TRUSTED_KEYS)), Set.of(), system, pinned)
+                : TrustedOperators.of(values.get(OPERATORS), system, pinned);
     }
 
     /** The accounts in the configuration are known from the start. */

@@ -51,7 +51,8 @@ final class PeerSecuritySettings {
                         new TlsIdentity.Files(
                                 named(ClusterSettings.PEER_CERT_FILE, values),
                                 named(ClusterSettings.PEER_KEY_FILE, values),
-                                named(ClusterSettings.PEER_CA_FILE, values)));
+                                named(ClusterSettings.PEER_CA_FILE, values),
+                                RouteCredentials.peerNames(values)));
     }
 
     /** Whether the cluster ID and either the secret or all certificates were read. */

@@ -25,7 +25,7 @@ final class PerChannelLimitsType extends NestedType<PerChannelLimits> {
     }
 
     @Override
-    protected PerChannelLimits read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public PerChannelLimits read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }

@@ -21,7 +21,7 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
     }
 
     @Override
-    protected List<RemoteClusterConfig> read(ConfigValue value, List<Fault> faults) {
+    public List<RemoteClusterConfig> read(ConfigValue value, List<Fault> faults) {
         List<RemoteClusterConfig> clusters = new ArrayList<>();
         for (ConfigValue element : blocks(value, faults)) {
             BlockReader block = new BlockReader(element, faults);
@@ -33,6 +33,11 @@ final class RemoteClustersType extends NestedType<List<RemoteClusterConfig>> {
             }
             List<LinkUrl> urls = URLS.takeFrom(block);
             RemoteTls tls = RemoteTls.takeFrom(block, "gateway.gateways", faults);
+            if (tls != null && tls.ocspPeer().isOn()) {
+                block.warn(
+                        element,
+                        "ocsp_peer: no effect here: the setting ocsp decides whether servers check each other");
+            }
             block.finish();
             clusters.add(new RemoteClusterConfig(
                     name,

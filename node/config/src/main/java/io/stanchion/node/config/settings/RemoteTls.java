@@ -2,13 +2,14 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
-import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.security.OcspPeerBlock;
+import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
+import io.stanchion.node.config.type.ValueTypes;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,29 +33,14 @@ record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst, O
             return null;
         }
         BlockReader block = new BlockReader(value, faults);
-        OutboundTlsSettings files = new OutboundTlsSettings(
-                file(block, path, "cert_file"),
-                file(block, path, "key_file"),
-                file(block, path, "ca_file"),
-                block.takeFlag("insecure"));
-        if (files.certificate().file().isEmpty() != files.key().file().isEmpty()) {
-            block.fault("cert_file and key_file must be set together");
-        }
-        block.take("verify"); // it concerns only the accepting side, in nats-server too
-        RemoteTls tls = new RemoteTls(
-                files,
-                NestedType.seconds(block, "timeout", TIMEOUT),
-                block.takeFlag("handshake_first first immediate"),
-                OcspPeerBlock.takeFrom(block, faults));
-        if (tls.ocspPeer.isOn() && files.skipsVerification()) {
+        Duration timeout = NestedType.seconds(block, "timeout", TIMEOUT);
+        boolean isFirst = TlsType.firstMillis(block) > 0;
+        OcspPeerSettings ocspPeer = OcspPeerBlock.takeFrom(block, faults);
+        OutboundTlsSettings files = TlsType.readOutbound(block, path + ".tls", faults);
+        if (ocspPeer.isOn() && files.skipsVerification()) {
             block.fault("ocsp_peer: needs a verified certificate; remove insecure");
         }
-        block.finish();
-        return tls;
-    }
-
-    private static Named file(BlockReader block, String path, String key) {
-        return new Named(path + ".tls." + key, block.takeTextOr(key, ""));
+        return new RemoteTls(files, timeout, isFirst, ocspPeer);
     }
 
     /** Empty for null. */
@@ -66,6 +52,9 @@ record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst, O
                         .text("key_file", tls.files.key().file())
                         .text("ca_file", tls.files.authority().file())
                         .flag("insecure", tls.files.skipsVerification())
+                        .text("min_version", tls.files.minVersion().replace("TLSv", ""))
+                        .add("cipher_suites", ValueTypes.showList(tls.files.cipherSuites(), suite -> suite))
+                        .add("pinned_certs", ValueTypes.showList(List.copyOf(tls.files.pinnedKeys()), pin -> pin))
                         .flag("handshake_first", tls.isFirst)
                         .add("ocsp_peer", OcspPeerBlock.show(tls.ocspPeer))
                         .time("timeout", tls.timeout)

@@ -2,6 +2,7 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.security.Password;
+import io.stanchion.gateway.security.tls.PeerNames;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
@@ -22,6 +23,10 @@ final class RouteCredentials {
             + " to the same random text of at least " + PeerSecuritySettings.SECRET_LENGTH_MIN
             + " characters on all nodes";
 
+    /** The block {@code tls}, if its certificates identify the nodes. Has no key and no flag. */
+    private static final Setting<TlsSettings> ADOPTED_TLS =
+            Setting.of(Setting.Section.ROUTES, "", RouteSettings.TLS.type(), TlsSettings.OFF, "");
+
     private final SettingValues values;
     private final SettingValues ofBlock;
     private final ConfigErrors errors;
@@ -30,7 +35,7 @@ final class RouteCredentials {
 
     private record Login(String user, Secret password) {
         boolean satisfies(ServerLogin required) {
-            return required.user().isEmpty()
+            return required.password().isEmpty()
                     || (required.user().equals(user)
                             && Password.of(required.password().value()).matches(password.value()));
         }
@@ -52,8 +57,12 @@ final class RouteCredentials {
     /** As in nats-server, a peer needs all that the block asks for. What cannot be checked is refused. */
     void adopt() {
         List<Login> logins = logins();
-        TlsSettings tls = ofBlock.get(RouteSettings.TLS);
         ServerLogin required = ofBlock.get(RouteSettings.AUTHORIZATION);
+        TlsSettings tls = ofBlock.get(RouteSettings.TLS)
+                .withPeers(
+                        required.user(),
+                        addresses.seeds().stream().map(HostPort::host).toList());
+        ServerLogin.check(RouteSettings.AUTHORIZATION, RouteSettings.TLS, ofBlock, errors);
         if (PeerSecuritySettings.isSecured(values)) {
             adoptCertificates(tls); // an explicit secret replaces only the login
         } else if (addresses.urls().stream().anyMatch(RouteCredentials::hasUnreadableLogin)) {
@@ -62,7 +71,7 @@ final class RouteCredentials {
             refuse("the routes and authorization have different logins, but the nodes need one common secret");
         } else if (tls.isOn() && !identifiesNodes(tls)) {
             refuse("tls identifies the nodes only with a ca_file and without pinned_certs");
-        } else if (logins.isEmpty() && !required.user().isEmpty()) {
+        } else if (logins.isEmpty() && !required.password().isEmpty()) {
             refuse("authorization has only the hash of a password, and the routes have no password");
         } else if (logins.isEmpty() && !tls.isOn()) {
             requireLoopback();
@@ -70,6 +79,10 @@ final class RouteCredentials {
             logins.forEach(this::adoptLogin);
             adoptCertificates(tls);
         }
+    }
+
+    static PeerNames peerNames(SettingValues values) {
+        return values.get(ADOPTED_TLS).peerNames();
     }
 
     /** An invalid address has its own error. */
@@ -88,7 +101,7 @@ final class RouteCredentials {
     /** Omits a bcrypt hash, whose salt may differ between the nodes. The URLs have its password. */
     private List<Login> logins() {
         ServerLogin required = ofBlock.get(RouteSettings.AUTHORIZATION);
-        boolean isPlain = !required.user().isEmpty()
+        boolean isPlain = !required.password().isEmpty()
                 && !Password.of(required.password().value()).isHash();
         Stream<Login> ofUrls = addresses.urls().stream()
                 .flatMap(url -> LinkUrl.parse(url, NatsClusterBlock.DEFAULT_PORT).stream())
@@ -117,6 +130,10 @@ final class RouteCredentials {
             }
             return;
         }
+        if (!tls.curves().isEmpty()) {
+            warn("cluster.tls: curve_preferences: no effect here: the nodes use TLS 1.3 with the curves of Java");
+        }
+        values.put(ADOPTED_TLS, tls, location);
         TlsSettings.Files own = tls.certificates().get(0);
         values.put(ClusterSettings.PEER_CERT_FILE, own.certificate(), location);
         values.put(ClusterSettings.PEER_KEY_FILE, own.key(), location);

@@ -15,7 +15,7 @@ final class RoutePermissionsType extends NestedType<Permissions> {
     }
 
     @Override
-    protected Permissions read(ConfigValue value, List<Fault> faults) {
+    public Permissions read(ConfigValue value, List<Fault> faults) {
         Permissions read = new PermissionsReader(faults).read(value);
         if (read.responsesMax() != 0 || read.channels() != null) {
             faults.add(new Fault(value.location(), "routes have only import and export; remove the other keys"));

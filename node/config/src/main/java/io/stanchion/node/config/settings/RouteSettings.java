@@ -5,6 +5,7 @@ import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.route.RouteConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.ProgramName;
+import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -46,7 +47,7 @@ final class RouteSettings {
     static final Setting<ServerLogin> AUTHORIZATION =
             PORT.reloaded("authorization", ServerLogin.TYPE, ServerLogin.NONE, "the login of all servers");
     static final Setting<TlsSettings> TLS =
-            PORT.reloaded("tls", new MutualTlsType(), TlsSettings.OFF, "certificates of both sides");
+            PORT.reloaded("tls", new TlsType(TlsType.Port.SERVERS), TlsSettings.OFF, "certificates of both sides");
     static final Setting<List<LinkUrl>> ROUTES = PORT.reloaded("routes", URLS, List.of(), "servers to dial");
     static final Setting<Integer> CONNECT_RETRIES = PORT.reloaded(
             "connect_retries",
@@ -170,7 +171,12 @@ final class RouteSettings {
                         values.get(NO_ADVERTISE),
                         login.user(),
                         login.password().value(),
-                        values.get(TLS),
+                        values.get(TLS)
+                                .withPeers(
+                                        login.user(),
+                                        values.get(ROUTES).stream()
+                                                .map(LinkUrl::host)
+                                                .toList()),
                         values.get(ROUTES),
                         values.get(CONNECT_RETRIES),
                         values.get(PERMISSIONS).publish(),

@@ -14,8 +14,7 @@ final class ServerTlsSettings {
         TlsSettings block = values.get(SettingDefinitions.TLS);
         String certificate = values.get(SettingDefinitions.TLS_CERT);
         String authority = values.get(SettingDefinitions.TLS_CA);
-        boolean mustVerify =
-                values.get(SettingDefinitions.TLS_VERIFY) && block.clientCertificate() == ClientCertificate.NONE;
+        boolean mustVerify = values.get(SettingDefinitions.TLS_VERIFY) && !block.requiresCertificate();
         return new TlsSettings(
                 certificate.isEmpty()
                         ? block.certificates()

@@ -11,6 +11,8 @@ import io.stanchion.node.config.security.OcspCacheType;
 import io.stanchion.node.config.security.OcspStaplingType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
+import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.FeaturePredicate;
 import io.stanchion.node.config.type.HostPort;
 import io.stanchion.node.config.type.Secret;
 import io.stanchion.node.config.type.ValueType;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** All that can be set. This table is what files, command line, help and the printed configuration are made from. */
@@ -46,6 +49,12 @@ public final class SettingDefinitions {
             "",
             "host[:port] that clients are told",
             "client_advertise");
+    static final Setting<Boolean> PROXY_PROTOCOL = top(
+            ReloadScope.CLIENTS,
+            "proxy_protocol",
+            ValueTypes.BOOL,
+            false,
+            "take the addresses of clients from PROXY headers");
     public static final Setting<String> SERVER_NAME =
             top("server_name", ValueTypes.TEXT, "", "name of this server", "n", "name", "server_name");
     public static final Setting<Boolean> DEBUG =
@@ -121,7 +130,7 @@ public final class SettingDefinitions {
     static final Setting<TlsSettings> TLS = top(
             ReloadScope.CLIENTS,
             "tls",
-            new TlsType(),
+            new TlsType(TlsType.Port.CLIENTS),
             TlsSettings.OFF,
             "certificate of this server, and of its clients");
     static final Setting<OcspSettings.Stapling> OCSP = top(
@@ -165,13 +174,9 @@ public final class SettingDefinitions {
             0,
             "tokens in a subject, 0 for no limit");
     static final Setting<Long> MAX_CONTROL_LINE = top(
-            ReloadScope.CLIENTS,
-            "max_control_line",
-            ValueTypes.size(64, 1 * MIB),
-            4 * KIB,
-            "length of a protocol line");
+            ReloadScope.CLIENTS, "max_control_line", ValueTypes.size(64, ANY), 4 * KIB, "length of a protocol line");
     static final Setting<Long> MAX_PAYLOAD =
-            top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, 64 * MIB), 1 * MIB, "size of a message");
+            top(ReloadScope.CLIENTS, "max_payload", ValueTypes.size(1, ANY), 1 * MIB, "size of a message");
     static final Setting<Long> MAX_PENDING =
             top("max_pending", ValueTypes.size(1, Long.MAX_VALUE), 64 * MIB, "bytes that wait for one client");
     static final Setting<Duration> WRITE_DEADLINE = top(
@@ -352,6 +357,29 @@ public final class SettingDefinitions {
     /** All of them, in the order of this table. */
     public static final List<Setting<?>> ALL = List.copyOf(TABLE);
 
+    /** 0 selects the default of these keys, in any block: as in nats-server, or as {@code -t} prints it. */
+    private static final Set<String> DEFAULT_IF_ZERO = Set.of(
+            "max_payload",
+            "max_pending",
+            "max_control_line",
+            "ping_interval",
+            "ping_max",
+            "write_deadline",
+            "reconnect",
+            "dial_timeout",
+            "handshake_timeout",
+            "peer_port",
+            "raft_port",
+            "election_timeout_first");
+
+    /** These limits are off by default, and nats-server also takes -1 for that. */
+    private static final Set<Setting<?>> OFF_IF_NEGATIVE = Set.of(
+            MAX_SUBSCRIPTIONS,
+            MAX_TRACED_MSG_LEN,
+            JetStreamBlock.MAX_ACK_PENDING,
+            JetStreamBlock.MAX_REQUEST_BATCH,
+            JetStreamBlock.DEFAULT_MAX_CONSUMERS);
+
     /** Blocks inside of blocks. */
     private static final Map<Section, Map<String, Section>> BLOCKS = Map.of(
             Section.TOP,
@@ -419,6 +447,12 @@ public final class SettingDefinitions {
                 .filter(setting ->
                         setting.section() == section && setting.names().contains(name))
                 .findFirst();
+    }
+
+    /** Whether this value in a file means the same as no value. */
+    static boolean selectsDefault(Setting<?> setting, ConfigValue value) {
+        return (DEFAULT_IF_ZERO.contains(setting.name()) && FeaturePredicate.isZero(value))
+                || (OFF_IF_NEGATIVE.contains(setting) && "-1".equals(value.text()));
     }
 
     /** Null if this is no block. */

@@ -26,7 +26,7 @@ final class StreamDeadLettersType extends NestedType<List<DeadLetterRule>> {
     }
 
     @Override
-    protected List<DeadLetterRule> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public List<DeadLetterRule> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         List<DeadLetterRule> rules = new ArrayList<>();
         for (ConfigValue element : value.asList()) {
             if (element instanceof Block block) {

@@ -1,8 +1,10 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.link.supercluster.SuperClusterConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.type.ValueTypes;
@@ -19,7 +21,7 @@ final class SuperClusterSettings {
     static final Setting<ServerLogin> AUTHORIZATION =
             PORT.reloaded("authorization", ServerLogin.TYPE, ServerLogin.NONE, "the login of all clusters");
     static final Setting<TlsSettings> TLS =
-            PORT.reloaded("tls", new MutualTlsType(), TlsSettings.OFF, "certificates of both sides");
+            PORT.reloaded("tls", new TlsType(TlsType.Port.SERVERS), TlsSettings.OFF, "certificates of both sides");
     static final Setting<List<RemoteClusterConfig>> REMOTES =
             PORT.reloaded("gateways", new RemoteClustersType(), List.of(), "the other clusters");
     static final Setting<Boolean> REJECT_UNKNOWN = PORT.reloaded(
@@ -40,6 +42,10 @@ final class SuperClusterSettings {
 
     static @Nullable SuperClusterConfig build(SettingValues values) {
         ServerLogin login = values.get(AUTHORIZATION);
+        List<String> hosts = values.get(REMOTES).stream()
+                .flatMap(remote -> remote.urls().stream())
+                .map(LinkUrl::host)
+                .toList();
         return !areOn(values)
                 ? null
                 : new SuperClusterConfig(
@@ -49,7 +55,7 @@ final class SuperClusterSettings {
                         values.get(ADVERTISE),
                         login.user(),
                         login.password().value(),
-                        values.get(TLS),
+                        values.get(TLS).withPeers(login.user(), hosts),
                         PORT.timeouts(values, login.timeout(), SuperClusterConfig.PING_INTERVAL_MAX_MILLIS),
                         values.get(REJECT_UNKNOWN),
                         values.get(CONNECT_RETRIES),

@@ -41,7 +41,7 @@ final class TierOverridesType extends NestedType<Map<String, TierOverridesType.L
     }
 
     @Override
-    protected Map<String, LocalLimits> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+    public Map<String, LocalLimits> read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
         if (!(value instanceof Block block)) {
             throw invalidValue(value);
         }

@@ -87,19 +87,9 @@ public final class UnsupportedSettings {
                 "no effect here: profile the JVM instead, for example with jcmd PID JFR.start",
                 "profile");
         refuse(Section.TOP, "no_header_support", ValueTypes.BOOL, on("headers cannot be turned off; remove it"));
-        refuse(
-                Section.TOP,
-                "proxy_protocol",
-                ValueTypes.BOOL,
-                on("the PROXY protocol is not supported; remove it, and let the proxy pass TCP as it is"));
     }
 
     private static void security() {
-        refuse(
-                Section.TOP,
-                "trusted_keys trusted",
-                ValueTypes.ANYTHING,
-                asked("this server needs the JWT of an operator, not only its key; remove it, and write operator"));
         refuse(Section.TOP, "proxies", ValueTypes.ANYTHING, asked("trusted proxies are not supported; remove it"));
         warn(
                 Section.TOP,
@@ -125,6 +115,7 @@ public final class UnsupportedSettings {
                 "max_buffered_size max_buffered_msgs request_queue_limit info_queue_limit",
                 any,
                 "no effect here: requests are limited by the memory that they take");
+        warn(in, "max_concurrent_io", any, DATABASE);
         String oneGroup = "no effect here: all streams share one log, and every node stores them";
         warn(
                 in,

@@ -34,7 +34,8 @@ final class WebSocketSettings {
             add("port", ValueTypes.PORT, 0, "port for WebSockets, -1 for any free one, off if not given");
     static final Setting<String> ADVERTISE =
             add("advertise", ValueTypes.TEXT, "", "host[:port] that these clients are told");
-    static final Setting<TlsSettings> TLS = add("tls", new TlsType(), TlsSettings.OFF, "certificate for this port");
+    static final Setting<TlsSettings> TLS =
+            add("tls", new TlsType(TlsType.Port.OTHER), TlsSettings.OFF, "certificate for this port");
     static final Setting<Boolean> NO_TLS = add("no_tls", ValueTypes.BOOL, false, "this port has no TLS");
     static final Setting<Boolean> SAME_ORIGIN =
             add("same_origin", ValueTypes.BOOL, false, "web pages may connect to their own site only");
@@ -118,7 +119,7 @@ final class WebSocketSettings {
             return null; // with an operator, a block "authorization" can only have a timeout
         }
         Authorization common = values.find(SettingDefinitions.AUTHORIZATION);
-        List<User> ownUsers = own == null ? List.of() : own.users();
+        List<User> ownUsers = own == null ? List.of() : LoginSettings.withLoginsByName(own.users().stream(), values);
         boolean hasUsers = !ownUsers.isEmpty();
         Authorization timed = own == null ? common : own;
         Authenticator port = new Authenticator(

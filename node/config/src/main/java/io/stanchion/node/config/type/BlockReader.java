@@ -96,6 +96,20 @@ public final class BlockReader {
         }
     }
 
+    /** Accepts these keys, and warns of each one that is not turned off. */
+    public void ignore(String names, String reason) {
+        for (String name : names.split(" ", -1)) {
+            ConfigValue value = takeUnlisted(name);
+            if (value != null && !FeaturePredicate.isOff(value)) {
+                warn(value, name + ": no effect here: " + reason);
+            }
+        }
+    }
+
+    public void warn(ConfigValue value, String message) {
+        faults.add(new Fault(value.location(), message, true));
+    }
+
     public void fault(String message) {
         faults.add(new Fault(location, message));
     }

@@ -43,6 +43,11 @@ public final class FeaturePredicate {
         return block.map().entries().stream().anyMatch(entry -> isOneOf(entry, SWITCHES) && isOff(entry.value()));
     }
 
+    /** True for 0 as a number or as a duration. */
+    public static boolean isZero(ConfigValue value) {
+        return "0".equals(value.text()) || "0s".equals(value.text());
+    }
+
     /** True for a word that means on. */
     public static boolean isOn(ConfigValue value) {
         String text = value.text();

@@ -12,8 +12,15 @@ public final class InvalidValueException extends Exception {
 
     private final transient List<Fault> faults;
 
-    /** @param location null for the location of the whole value */
-    public record Fault(@Nullable SourceLocation location, String message) {}
+    /**
+     * @param location null for the location of the whole value
+     * @param isWarning whether the value is usable nevertheless
+     */
+    public record Fault(@Nullable SourceLocation location, String message, boolean isWarning) {
+        public Fault(@Nullable SourceLocation location, String message) {
+            this(location, message, false);
+        }
+    }
 
     public InvalidValueException(String message) {
         this(null, message);
@@ -30,8 +37,9 @@ public final class InvalidValueException extends Exception {
     }
 
     public static void throwIfAny(List<Fault> faults) throws InvalidValueException {
-        if (!faults.isEmpty()) {
-            throw new InvalidValueException(faults);
+        List<Fault> errors = faults.stream().filter(fault -> !fault.isWarning()).toList();
+        if (!errors.isEmpty()) {
+            throw new InvalidValueException(errors);
         }
     }
 

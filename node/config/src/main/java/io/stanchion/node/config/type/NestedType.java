@@ -7,7 +7,6 @@ import io.stanchion.node.config.type.InvalidValueException.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +19,8 @@ public abstract class NestedType<T> implements ValueType<T> {
         this.expected = expected;
     }
 
-    /** The result is discarded if there are faults. */
-    protected abstract T read(ConfigValue value, List<Fault> faults) throws InvalidValueException;
+    @Override
+    public abstract T read(ConfigValue value, List<Fault> faults) throws InvalidValueException;
 
     @Override
     public final T read(ConfigValue value) throws InvalidValueException {
@@ -55,8 +54,13 @@ public abstract class NestedType<T> implements ValueType<T> {
         return List.of();
     }
 
+    /** As in nats-server, 0 selects the default. */
     public static Duration seconds(BlockReader block, String names, Duration preset) {
-        return Objects.requireNonNullElse(block.take(names, ValueTypes.SECONDS), preset);
+        Duration time = block.take(names, ValueTypes.ANY_SECONDS);
+        if (time != null && !time.isZero() && time.toMillis() < 1) {
+            block.fault(names + ": must be at least 1ms, or 0 for the default");
+        }
+        return time == null || time.isZero() ? preset : time;
     }
 
     /** Reports a key of nats-server that asks for a feature that this server lacks. */

@@ -1,6 +1,8 @@
 package io.stanchion.node.config.type;
 
 import io.stanchion.node.config.syntax.ConfigValue;
+import io.stanchion.node.config.type.InvalidValueException.Fault;
+import java.util.List;
 
 /** The type of a setting's value, and its syntax. Files, flags and environment variables all supply text, which the type interprets. */
 public interface ValueType<T> {
@@ -23,6 +25,11 @@ public interface ValueType<T> {
             throw invalidValue(value);
         }
         return parse(text);
+    }
+
+    /** @param faults collects the errors and warnings about parts of the value; the result is discarded if there is an error */
+    default T read(ConfigValue value, List<Fault> faults) throws InvalidValueException {
+        return read(value);
     }
 
     /** The error quotes the text, except for credentials in it. Must not be used for secrets. */

@@ -109,20 +109,6 @@ class AuthorizationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", ", password: ''"})
-    void shouldWarnOfAUserWithoutAPasswordAndNotAdmitIt(String password) throws Exception {
-        String text = "authorization { users: [{ user: ann" + password + " }] }";
-
-        assertThat(login(text, "ann", "")).isNull();
-        assertThat(login(text, "ann", "pw")).isNull();
-        assertThat(login(text, "", "")).isNull();
-        assertThat(file.load(text).report().warnings())
-                .singleElement()
-                .asString()
-                .contains("nobody can log in as ann");
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"[]", "{ allow: [] }"})
     void shouldWarnThatAnEmptyListRestrictsNothing(String rules) throws Exception {
         String text = "authorization { users: [{ user: ann, password: pw, permissions { publish: " + rules + " } }] }";
@@ -200,7 +186,7 @@ class AuthorizationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            authorization { user: ann }                              | must be set together
+            authorization { password: pw }                           | must be set together
             authorization { token: x, user: ann, password: pw }      | remove one
             authorization { user: a, password: b, users: [{ user: c, password: d }] } | into the list users
             authorization { user: a, password: b, permissions { publish: x } } | write the user into the list users
@@ -223,14 +209,48 @@ class AuthorizationTest {
         assertThat(file.problems(text)).singleElement().asString().contains(message);
     }
 
-    @Test
-    void shouldRefuseAUserOfTheCommandLineBesideAList() {
-        String users = "authorization { users: [{ user: a, password: b }, { user: c, password: d }] }";
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authorization { users: [{ user: a, password: b }] }",
+                "accounts { A { users: [{ user: a, password: b }] } }"
+            })
+    void shouldKeepAListBesideTheLoginOfTheCommandLine(String users) throws Exception {
+        assertThat(login(users, "a", "b", "-user", "x", "-pass", "y")).isNotNull();
+        assertThat(login(users, "x", "y", "-user", "x", "-pass", "y")).isNull();
+        assertThat(file.load(users, "-user", "x").report().warnings())
+                .anyMatch(line -> line.startsWith("-user: no effect"));
 
-        assertThat(file.problems(users, "-user", "x", "-pass", "y"))
-                .singleElement()
-                .asString()
-                .contains("write this one into their list");
-        assertThat(file.problems("", "-user", "x")).singleElement().asString().contains("must be set together");
+        assertThat(login(users, "a", "b", "-auth", "t")).isNotNull();
+        assertThat(file.load(users, "-auth", "t")
+                        .gateway()
+                        .authenticator()
+                        .find(new Credentials("", "", "t", "", ""), ""))
+                .isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authorization { user: ann }",
+                "authorization { users: [{ user: ann }] }",
+                "accounts { A { users: [{ user: ann, password: '' }] } }"
+            })
+    void shouldAdmitAUserByNameUnlessAnyPortMapsCertificates(String users) throws Exception {
+        assertThat(login(users, "ann", "")).isNotNull();
+        assertThat(login(users, "ann", "guess")).isNull();
+        assertThat(login(users, "", "")).isNull();
+        assertThat(file.load(users)
+                        .gateway()
+                        .authenticator()
+                        .withoutGuest()
+                        .find(new Credentials("ann", "", "", "", ""), ""))
+                .isNull();
+
+        for (String port : List.of(
+                "%s", "websocket { port: 1, %s }", "jetstream {}, mqtt { port: 1, %s }", "leaf { port: 1, %s }")) {
+            String mapping = port.formatted("tls { cert_file: c, key_file: k, verify_and_map: true }");
+            assertThat(login(users + "\n" + mapping, "ann", "")).as(port).isNull();
+        }
     }
 }

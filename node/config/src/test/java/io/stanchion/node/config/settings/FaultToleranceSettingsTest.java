@@ -33,7 +33,7 @@ class FaultToleranceSettingsTest {
         assertThat(config.faultTolerance().routes())
                 .containsExactly(new HostPort("a", 6222), new HostPort("::1", 6224), new HostPort("c", 6222));
         assertThat(config.faultTolerance().isAdvertised()).isFalse();
-        assertThat(config.report().warnings()).isEmpty();
+        assertThat(config.report().warnings()).singleElement().asString().contains("cluster.authorization: no effect");
     }
 
     @Test

@@ -274,7 +274,6 @@ class LinkSettingsTest {
             leaf { port: 1, isolate: true }                                   | cannot be isolated
             leaf { port: 1, min_version: "2.7.4" }                            | from "2.8.0" up
             leaf { port: 1, advertise: "nats://x" }                           | must be "host" or "host:port"
-            leaf { port: 1, authorization { user: a } }                       | a user needs a password
             leaf { port: 1, authorization { user: a, password: b, account: X } } | there is no account X
             leaf { port: 1 }, tls { cert_file: c, key_file: k, verify: true } | anybody could connect at this port
             gateway { name: g, port: 1, authorization { token: t } }          | token: is not supported

@@ -3,6 +3,7 @@ package io.stanchion.node.config.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
+import io.stanchion.gateway.security.jwt.OperatorJwt;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.node.config.ConfigFile;
 import io.stanchion.node.config.NodeConfig;
@@ -78,7 +79,10 @@ class OperatorSettingsTest {
         assertThat(config.accounts().system()).isEqualTo(system);
         assertThat(config.accounts().resolver().deletion()).isEqualTo(ResolverConfig.Deletion.RENAMES);
         assertThat(config.accounts().resolver().compareInterval()).hasMinutes(5);
-        assertThat(config.report().warnings()).singleElement().asString().contains("no client can use streaming");
+        assertThat(config.report().warnings())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("timeout: no effect"),
+                        second -> assertThat(second).contains("no client can use streaming"));
         assertThat(file.problems(text + "system_account: " + operator.accountId()))
                 .singleElement()
                 .asString()
@@ -174,5 +178,33 @@ class OperatorSettingsTest {
                 .singleElement()
                 .asString()
                 .contains("wants nats-server 9.0.0 or later");
+    }
+
+    @Test
+    void shouldTrustOnlyTheAccountsOfTrustedKeys() throws Exception {
+        String keyed = whole.replaceFirst("operator: .*", "trusted_keys: [%s]");
+        NodeConfig config = file.load(keyed.formatted(keyOf(operator)));
+
+        assertThat(config.gateway().authenticator().jwtVerifier()).isNotNull();
+        assertThat(config.report().warnings()).isEmpty();
+        assertThat(file.load(keyed.formatted(keyOf(new TestOperator())))
+                        .report()
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("is not signed by an operator");
+        assertThat(file.load("trusted: " + keyOf(operator))
+                        .gateway()
+                        .authenticator()
+                        .beforeConnect())
+                .isNull();
+        assertThat(file.problems(whole + "trusted: " + keyOf(operator)))
+                .singleElement()
+                .asString()
+                .contains("cannot be combined");
+    }
+
+    private static String keyOf(TestOperator issuer) throws Exception {
+        return OperatorJwt.decode(issuer.operatorJwt("")).head().subject();
     }
 }

@@ -220,7 +220,7 @@ class UnsupportedSettingsTest {
     @ValueSource(
             strings = {
                 "jetstream { tpm { keys_file: x } }",
-                "trusted_keys: [OABC]",
+                "proxies { trusted: [{ key: x }] }",
                 "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }"
             })
     void shouldRefuseWhatItDoesNotHave(String line) throws Exception {

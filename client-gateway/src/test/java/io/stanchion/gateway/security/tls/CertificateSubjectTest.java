@@ -1,4 +1,4 @@
-package io.stanchion.gateway.security;
+package io.stanchion.gateway.security.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

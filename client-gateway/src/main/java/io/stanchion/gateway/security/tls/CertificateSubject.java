@@ -1,5 +1,6 @@
-package io.stanchion.gateway.security;
+package io.stanchion.gateway.security.tls;
 
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -63,6 +64,14 @@ public final class CertificateSubject {
             attributes.addAll(members);
             rdns.add(Set.copyOf(members));
         }
+    }
+
+    /** The user that a certificate names: by an alternative name, or else by its subject. */
+    public static Optional<String> findUser(X509Certificate certificate, Collection<String> userNames) {
+        return AlternativeNames.userNames(certificate).stream()
+                .filter(userNames::contains)
+                .findFirst()
+                .or(() -> new CertificateSubject(certificate.getSubjectX500Principal()).findIn(userNames));
     }
 
     private static Attribute attribute(AttributeTypeAndValue encoded) {
