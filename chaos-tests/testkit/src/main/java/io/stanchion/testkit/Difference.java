@@ -333,6 +333,11 @@ public enum Difference {
             "Stores the position with the copies, and in backups. The origin shows no consumer, and with `interest` or `workqueue` keeps a"
                     + " message until it is copied.",
             "Each message is copied exactly once."),
+    PUBACK_AFTER_STREAM_IMPORT(
+            Area.COPIES,
+            "Sends the PubAck for a message of an imported stream to any reply subject in the importing account.",
+            "Stores the message, and sends the PubAck only to a subject under `_INBOX.`.",
+            "The publisher must not reach subjects of the importer beyond the import."),
     STORED_DELIVERIES(
             Area.COPIES,
             "Lets a stream store the heartbeats and statuses of a consumer, and responses to other accounts. Stores a delivery under any original subject.",

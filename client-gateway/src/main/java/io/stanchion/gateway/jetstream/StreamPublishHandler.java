@@ -170,8 +170,11 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
     /** Another account must not write to a subject of this stream, such as a key, that is not shared with that account. */
     private boolean isBeyondImport(Message delivery, Subject original) {
         return delivery.sender() instanceof CrossAccountSender
-                && config.getSubjectsList().stream()
-                        .anyMatch(own -> Subject.of(own).matches(original));
+                && (config.hasSubjectTransform()
+                        || config.hasRepublish()
+                        || config.getSourcesCount() > 0
+                        || config.getSubjectsList().stream()
+                                .anyMatch(own -> Subject.of(own).matches(original)));
     }
 
     /** A stored message must not be traced again when it is delivered. */

@@ -123,6 +123,20 @@ class StreamImportsTest {
     }
 
     @Test
+    void shouldSendThePubAckForAnExporterOnlyToAnInbox() {
+        connect(Kind.STREAM, "o", "s.o");
+        js.router.subscribe(
+                Subject.of("restart"), null, SubscriptionScope.CLUSTER, message -> js.answers.add("restart"));
+        for (String reply : List.of("restart", JetStreamFixture.INBOX)) {
+            other.publish(message("o", ROOT).withSubjects(Subject.of("o"), Subject.of(reply)));
+        }
+
+        js.log.streamPublications.forEach(publication -> publication.onStored(1));
+
+        assertThat(js.answers).singleElement().asString().contains("'seq':1");
+    }
+
+    @Test
     void shouldLeaveNoInterestOfADeletedStream() {
         connect(Kind.STREAM, "o", "s.o");
         js.service.onStreamDeleted("S");

@@ -28,6 +28,9 @@ final class ImportedStream {
      */
     private static final int GROUPS_MAX = 2048;
 
+    /** With any other reply subject, a publisher could direct a PubAck to subscribers of this account beyond the import. */
+    private static final Subject INBOXES = Subject.of("_INBOX.");
+
     private final Import definition;
     private final Account importer;
     private final SubjectMapping back;
@@ -174,7 +177,7 @@ final class ImportedStream {
             Subject reply = message.reply();
             boolean keepsReply = reply != null
                     && (JetStreamDelivery.isAckSubject(reply)
-                            || importer.router().hasInterest(reply));
+                            || (reply.startsWith(INBOXES) && importer.router().hasInterest(reply)));
             return message.withSubjects(localSubject(message.subject()), keepsReply ? reply : null)
                     .withSender(new ExportingClient(ImportedStream.this, message));
         }

@@ -116,7 +116,7 @@ final class LocalInterest implements SubscriptionHandle {
     private @Nullable Message admit(Message message) {
         if (message.sender() != null) {
             boolean isWithheld = scope.isService()
-                    ? message.sender() instanceof ServerSender
+                    ? ServerSender.isOriginOf(message)
                     : scope == SubscriptionScope.STREAM
                             && ServerSender.is(message.originalSender(), ServerSender.Kind.CALLOUT);
             return isWithheld || message.isPrivate() ? null : message;
