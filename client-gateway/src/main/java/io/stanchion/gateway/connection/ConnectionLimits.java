@@ -37,6 +37,11 @@ public record ConnectionLimits(
         return writeDeadlineMillis + ((bytes * 1000) >> 20);
     }
 
+    /** The same for a link, which must move 8 KB per second. A WebSocket frame of 1 MB may be incomplete. */
+    long linkTransferMillis(long bytes) {
+        return writeDeadlineMillis + (bytes + (1 << 20)) / 8;
+    }
+
     public ConnectionLimits withControlLineMaxBytes(int bytes) {
         return new ConnectionLimits(
                 bytes,

@@ -39,6 +39,7 @@ public final class LargeMessageReader implements LargePayloadCollector {
         byte[] chunk = {};
         int chunkBytes;
         int receivedBytes;
+        long grantedNanos;
     }
 
     /** The connection from which the messages come. */
@@ -106,6 +107,7 @@ public final class LargeMessageReader implements LargePayloadCollector {
                 reservation.release();
                 loopContext.tryExecute(() -> onReleased(granted));
             });
+            granted.grantedNanos = gateway.nanoTime();
             checkProgress(granted, 0, gateway.limits().transferMillis(0));
             connection.resume();
         }
@@ -124,11 +126,13 @@ public final class LargeMessageReader implements LargePayloadCollector {
                 - gateway.limits().transferMillis(checkedBytes);
         if (earnedMillis > 0) {
             checkProgress(watched, watched.receivedBytes, earnedMillis);
-        } else if (connection.mayArriveSlowly()) {
+        } else if (connection.mayArriveSlowly()
+                && TimeUnit.NANOSECONDS.toMillis(gateway.nanoTime() - watched.grantedNanos)
+                        < gateway.limits().linkTransferMillis(watched.receivedBytes)) {
             checkProgress(watched, watched.receivedBytes, gateway.limits().transferMillis(0));
         } else {
             connection.failAsStale(
-                    "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second, and a link must not stall");
+                    "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second, and a link 8 KB");
         }
     }
 

@@ -110,7 +110,7 @@ public final class OutboundBuffer {
         this.job = new ResumableJob(loopContext.beforeLogin().output(), Backpressure.Policy.NEVER, this::writeInTurn);
     }
 
-    /** For a link: the write deadline ends the connection only if no byte has left meanwhile. This also holds for large messages. */
+    /** For a link: the write deadline ends the connection only if no byte has left meanwhile. Large messages get more time, too. */
     public void tolerateSlowWrites() {
         slowWrites = new WriteProgress(socket);
     }
@@ -304,10 +304,10 @@ public final class OutboundBuffer {
     /** Earlier messages extend the deadline only up to the limit of pending bytes. With many subscriptions, it would otherwise be hours away. */
     private void watchLarge(int contentBytes) {
         long queuedBytes = largeBytes.addAndGet(contentBytes);
-        if (slowWrites != null) {
-            return;
-        }
-        long millis = limits.transferMillis(Math.min(queuedBytes, Math.max(contentBytes, pendingMaxBytes)));
+        long dueBytes = Math.min(queuedBytes, Math.max(contentBytes, pendingMaxBytes));
+        long millis = slowWrites == null
+                ? limits.transferMillis(dueBytes)
+                : limits.linkTransferMillis(dueBytes + bufferBytes());
         long end = takenLargeBytes + queuedBytes;
         Runnable check = () -> {
             if (takenLargeBytes < end && !disposed) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.CrossAccountSender;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -63,7 +64,9 @@ final class SubjectAuthorizer {
     /** Whether a user may make a stream store the messages that match this pattern. */
     static boolean mayCapture(Permissions user, Subject pattern) {
         boolean isOwnBucket = startsWithAny(pattern, BUCKETS) && user.publish().permits(pattern);
-        return (isOwnBucket || user.subscribe().permits(pattern))
+        Subject copied = MqttLinkSubjects.publishedIn(pattern);
+        return (copied == null || !user.subscribe().deniesAnyOf(copied, null))
+                && (isOwnBucket || user.subscribe().permits(pattern))
                 && !user.subscribe().deniesAnyOf(pattern, null);
     }
 

@@ -244,9 +244,14 @@ final class MessageFanOut {
     private boolean offer(LocalInterest local) {
         SubscriptionScope scope = local.scope();
         return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
-                && (reachesClients || scope == SubscriptionScope.NODE || scope == SubscriptionScope.STREAM)
+                && (reachesClients || storesMqttCopies(local))
                 && (reachesStreaming || scope != SubscriptionScope.SERVICE)
                 && (trace == null ? local.deliver(forSubscribers) : local.trace(forSubscribers, trace));
+    }
+
+    private static boolean storesMqttCopies(LocalInterest local) {
+        return (local.scope() == SubscriptionScope.NODE || local.scope() == SubscriptionScope.STREAM)
+                && MqttLinkSubjects.contains(local.pattern());
     }
 
     private boolean isReachable(LinkInterest interest) {

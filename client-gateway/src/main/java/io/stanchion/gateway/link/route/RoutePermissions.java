@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.route;
 
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
@@ -44,7 +45,10 @@ record RoutePermissions(SubjectRules imports, SubjectRules exports, SubjectRules
             return true;
         }
         Subject plain = RoutedReplyPrefix.strip(subject);
-        return !rules.denies(plain, null) && (allow == null || matchesAny(allow, plain));
+        Subject copied = MqttLinkSubjects.publishedIn(plain);
+        return !rules.denies(plain, null)
+                && (copied == null || !rules.denies(copied, null))
+                && (allow == null || matchesAny(allow, plain));
     }
 
     private static boolean matchesAny(List<SubjectRules.Entry> entries, Subject subject) {
