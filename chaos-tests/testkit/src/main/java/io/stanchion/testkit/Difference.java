@@ -327,6 +327,11 @@ public enum Difference {
             "Shows the stream only when it is complete. Refuses impossible timestamps, and corrects impossible positions of consumers.",
             "Clients must not take a partial stream for the whole."),
 
+    SOURCE_IN_OWN_DOMAIN(
+            Area.COPIES,
+            "Copies nothing if `external` names the domain of the copying stream itself.",
+            "Copies the messages.",
+            "One stream configuration works in all domains."),
     COPY_WITHOUT_CONSUMER(
             Area.COPIES,
             "Copies within an account through a consumer, and finds the position of a source in the copied messages.",
@@ -349,6 +354,11 @@ public enum Difference {
             "Stores it only if it was republished at most 8 times, and logs the drop.",
             "A loop would fill the log."),
 
+    DELIVERY_TO_ABSENT_CLIENT(
+            Area.CONSUMERS,
+            "Serves the pull of a client that has left while any wildcard subscription matches its inbox. Pushes to a client that has left another cluster for up to a second.",
+            "Keeps the messages for the next client once it knows that the client has left.",
+            "Such a delivery waits for `ack_wait`, and counts for `max_deliver`."),
     UNLIMITED_ACK_PENDING(
             Area.CONSUMERS,
             "Accepts `max_ack_pending: -1` in spite of a limit of the server, the account or the stream.",
@@ -424,6 +434,11 @@ public enum Difference {
             "Does not apply the subject mappings of a named account to wills.",
             "Applies them.",
             "A will reaches the same subscribers as other messages on its topic."),
+    MQTT_IMPORTED_MESSAGE(
+            Area.MQTT,
+            "Gives a subscription with QoS 1 or 2 no imported message that was published with QoS 1 or 2.",
+            "Delivers the message with QoS 0.",
+            "A higher QoS must not lose more messages than QoS 0."),
     MQTT_PARENT_FILTER(
             Area.MQTT,
             "Refuses the filter `a/#` if the user may subscribe to `a.>` but not to `a`.",
@@ -455,6 +470,11 @@ public enum Difference {
             "Checks the permissions of a leaf link only for the deliver subject of a JetStream delivery.",
             "[Checks the stored subject too](leaf-nodes.md#permissions), and logs a dropped delivery.",
             "Clients see the stored subject, so a link could forge a denied subject."),
+    LEAF_AFTER_RELOAD(
+            Area.LINKS,
+            "After a reload has removed a stream import, still sends its messages to a leaf link. Still announces a removed mapping or service import.",
+            "Ends them at the reload. A request to such a subject gets \"no responders\".",
+            "An account must not receive what it no longer imports."),
     LEAF_SUBJECT_LENGTH(
             Area.LINKS,
             "Accepts longer subjects from a leaf link.",

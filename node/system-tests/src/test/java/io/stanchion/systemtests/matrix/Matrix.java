@@ -1,0 +1,132 @@
+package io.stanchion.systemtests.matrix;
+
+import static org.awaitility.Awaitility.await;
+
+import io.stanchion.systemtests.matrix.Network.Layout;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowingConsumer;
+
+/**
+ * Runs cases on nats-server and on Stanchion in lockstep, so that all cases share each wait, reload and leader change. Used by one test thread.
+ *
+ * <p>No marker can follow a message over all these paths, so a step ends when the servers have been quiet for some time, and Stanchion has
+ * shown all that nats-server has. Only the whole records are compared, so a late message of a stream is no difference.
+ */
+final class Matrix implements AutoCloseable {
+    private static final int THREADS = 32;
+    private static final int QUIET_ROUNDS = 6;
+    private static final Duration ROUND_INTERVAL = Duration.ofMillis(40);
+
+    /** How long a step waits for a missing message. */
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("matrix.patience.seconds", 20));
+
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    private final List<Network> networks = new ArrayList<>();
+    private final List<Run> runs = new ArrayList<>();
+    private final List<Comparison> comparisons = new ArrayList<>();
+
+    /** The comparisons that have not yet exhausted the patience. */
+    private final List<Comparison> awaited = new ArrayList<>();
+
+    interface Step {
+        void apply(Run run) throws IOException;
+    }
+
+    Matrix(List<Case> cases, List<Layout> layouts) {
+        List<Run> references = addRuns(Layout.REFERENCE, cases);
+        for (Layout layout : layouts) {
+            for (Run ours : addRuns(layout, cases.stream().filter(layout::runs).toList())) {
+                comparisons.add(new Comparison(references.get(cases.indexOf(ours.tested)), ours));
+            }
+        }
+        awaited.addAll(comparisons);
+    }
+
+    private List<Run> addRuns(Layout layout, List<Case> cases) {
+        if (cases.isEmpty()) {
+            return List.of();
+        }
+        Network network = new Network(layout, cases);
+        List<Run> added = cases.stream().map(each -> new Run(each, network)).toList();
+        networks.add(network);
+        runs.addAll(added);
+        return added;
+    }
+
+    List<Comparison> run(List<Disturbance> disturbances) {
+        change(Network::start);
+        step("start", Run::start);
+        step("join", Run::join);
+        produce("first");
+        disturbances.forEach(disturbance -> disturbance.apply(this));
+        produce("last");
+        attempt(runs, "inspect", Run::inspect);
+        settle(Run::inspect);
+        return comparisons;
+    }
+
+    void produce(String label) {
+        step("produce " + label, run -> run.produce(label));
+    }
+
+    void step(String name, Step step) {
+        attempt(runs, name, step);
+        settle(run -> {});
+    }
+
+    private void attempt(List<Run> some, String name, Step step) {
+        inParallel(some, run -> run.attempt(name, () -> step.apply(run)));
+    }
+
+    void change(ThrowingConsumer<Network> change) {
+        inParallel(networks, change);
+        settle(run -> {});
+    }
+
+    /** @param catchUp is repeated for the runs that are behind nats-server */
+    private void settle(Step catchUp) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        AtomicInteger quietRounds = new AtomicInteger();
+        await().forever().pollInSameThread().pollInterval(ROUND_INTERVAL).until(() -> {
+            int before = observationCount();
+            inParallel(networks, Network::roundTrip);
+            runs.forEach(run -> run.attempt("receive", run::poll));
+            List<Comparison> behind =
+                    awaited.stream().filter(Comparison::isBehind).toList();
+            attempt(behind.stream().map(Comparison::ours).toList(), "catch up", catchUp);
+            quietRounds.set(observationCount() == before ? quietRounds.get() + 1 : 0);
+            if (System.nanoTime() - deadline > 0) {
+                awaited.removeAll(behind);
+            }
+            return behind.isEmpty() && quietRounds.get() >= QUIET_ROUNDS;
+        });
+    }
+
+    private int observationCount() {
+        return runs.stream().mapToInt(run -> run.observations().size()).sum();
+    }
+
+    private <T> void inParallel(List<T> all, ThrowingConsumer<T> action) {
+        CompletableFuture.allOf(all.stream()
+                        .map(each -> CompletableFuture.runAsync(() -> action.accept(each), threads))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    @Override
+    public void close() {
+        try {
+            inParallel(runs, Run::disconnect);
+            inParallel(networks, Network::close);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}
