@@ -3,6 +3,7 @@ package io.stanchion.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ConsumerProgress;
@@ -127,6 +128,27 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
         leader.absent.clear();
 
         assertThat(after(10)).containsExactly("late 1 x1 #1 +4");
+    }
+
+    @Test
+    void shouldEndAnImportedPullWhoseSubscriptionArrivesLateAndLeavesButServeOneThatIsNeverSeen() {
+        create(explicit().setFilterSubject("s.new"));
+        for (String worker : List.of("late", "unseen")) {
+            leader.absent.add(worker);
+            pull(
+                    "to-" + worker,
+                    batch(1).setImporter("B")
+                            .setImporterInbox(ByteString.copyFromUtf8(worker))
+                            .setImporterInboxUnconfirmed(true));
+        }
+        assertThat(after(20)).isEmpty();
+        leader.absent.remove("late");
+        assertThat(after(20)).isEmpty();
+        leader.absent.add("late");
+
+        publish("s.new");
+
+        assertThat(after(10)).singleElement().asString().startsWith("to-unseen 6 x1");
     }
 
     @Test

@@ -356,8 +356,8 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public boolean tryWatch(long member, Destination destination, Destination.Reach known) {
-        BooleanSupplier isChanged =
-                () -> absent.contains(destination.subject().toStringUtf8()) != (known == Destination.Reach.ABSENT);
+        BooleanSupplier isChanged = () ->
+                absent.contains(destination.listener().subject().toStringUtf8()) != (known == Destination.Reach.ABSENT);
         watches.put(member, isChanged);
         return !isChanged.getAsBoolean();
     }
@@ -365,7 +365,7 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public Destination.Reach reach(long member, Destination destination) {
         reaches++;
-        return absent.contains(destination.subject().toStringUtf8())
+        return absent.contains(destination.listener().subject().toStringUtf8())
                 ? Destination.Reach.ABSENT
                 : Destination.Reach.READY;
     }

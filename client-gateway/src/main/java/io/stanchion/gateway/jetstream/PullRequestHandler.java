@@ -70,6 +70,7 @@ final class PullRequestHandler {
         RequesterInbox original = context.subscriptions().inboxOf(request);
         if (original != null) {
             pull.setImporter(original.account())
+                    .setImporterInboxUnconfirmed(!original.isConfirmed())
                     .setImporterInbox(
                             UnsafeByteOperations.unsafeWrap(original.subject().array()));
         }

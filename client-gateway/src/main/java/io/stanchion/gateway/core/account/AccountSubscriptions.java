@@ -74,7 +74,7 @@ public final class AccountSubscriptions {
 
     /**
      * Where the client of a request listens, if the request has passed a service import; otherwise null. A linked server that has applied the import
-     * names the inbox in a header. That inbox counts only if its subscriber is visible here, because the accounts of a leaf node are not ours.
+     * names the inbox in a header. Its subscription can arrive after the request, or never, because the accounts of a leaf node are not ours.
      */
     public @Nullable RequesterInbox inboxOf(Message request) {
         if (request.sender() instanceof ImportedService.Requester requester) {
@@ -85,7 +85,10 @@ public final class AccountSubscriptions {
             return null;
         }
         Router importer = importers.get(named.account());
-        return importer != null && importer.destination(named.subject(), null) != null ? named : null;
+        return importer == null
+                ? null
+                : new RequesterInbox(
+                        named.account(), named.subject(), importer.destination(named.subject(), null) != null);
     }
 
     void addImporter(Account importer) {

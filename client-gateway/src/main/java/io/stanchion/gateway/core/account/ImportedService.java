@@ -80,7 +80,7 @@ final class ImportedService implements Relay, TraceAware, AutoCloseable {
 
         @Nullable
         RequesterInbox inbox() {
-            return reply == null ? null : new RequesterInbox(importer, reply);
+            return reply == null ? null : new RequesterInbox(importer, reply, true);
         }
 
         @Override

@@ -66,7 +66,7 @@ public final class RequestInfoHeader {
         HeaderBlock headers = request.headers();
         Subject account = field(headers, ACCOUNT_FIELD);
         Subject inbox = field(headers, REPLY_FIELD);
-        return account == null || inbox == null ? null : new RequesterInbox(account.toString(), inbox);
+        return account == null || inbox == null ? null : new RequesterInbox(account.toString(), inbox, false);
     }
 
     private static boolean isOfFastBatch(Subject reply) {

@@ -31,6 +31,11 @@ public record Destination(
                 pull.getConnection());
     }
 
+    /** The same destination, which is present while the import that has forwarded the pull is. */
+    Destination withoutImporter() {
+        return new Destination(account, subject, new Listener(account, subject, "", false), recipient, connection);
+    }
+
     public boolean isImported() {
         return !subject.equals(listener.subject);
     }

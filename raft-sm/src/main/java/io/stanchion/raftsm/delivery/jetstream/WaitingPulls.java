@@ -22,6 +22,7 @@ final class WaitingPulls implements Receivers {
     /** The subscription to an inbox may take another path to the leader than the request, and is awaited for this time. */
     private static final long INTEREST_NANOS = 1_000_000_000L;
 
+    private static final long CONFIRMATION_CHECK_NANOS = 10_000_000L;
     private static final long RETRY_NANOS = 2_000_000L;
     private static final long CHECK_NANOS = 1_000_000_000L;
 
@@ -70,10 +71,16 @@ final class WaitingPulls implements Receivers {
     private record Standby(long minPending, long minAckPending) {}
 
     private static final class Pull {
-        final Destination inbox;
         final PullRequest request;
         final Runnable onEnded;
         final long expiresNanos;
+        Destination inbox;
+
+        /** Replaces the inbox when the subscription in the importing account has arrived over a link. */
+        @Nullable
+        Destination unconfirmed;
+
+        final long confirmationDueNanos;
         long awaitedUntilNanos;
         long heartbeatNanos;
         long messagesLeft;
@@ -82,12 +89,14 @@ final class WaitingPulls implements Receivers {
         String pinId;
 
         Pull(Destination inbox, PullRequest request, Runnable onEnded, long nowNanos) {
-            this.inbox = inbox;
+            this.unconfirmed = request.getImporterInboxUnconfirmed() ? inbox : null;
+            this.inbox = unconfirmed == null ? inbox : inbox.withoutImporter();
             this.request = request;
             this.onEnded = onEnded;
             pinId = request.getPinId();
             expiresNanos = after(nowNanos, request.getExpiresNanos());
             awaitedUntilNanos = nowNanos + INTEREST_NANOS;
+            confirmationDueNanos = awaitedUntilNanos;
             heartbeatNanos = after(nowNanos, request.getIdleHeartbeatNanos());
             messagesLeft = Math.max(1, Math.min(request.getBatch(), Integer.MAX_VALUE));
             bytesLeft = Math.max(0, request.getMaxBytes());
@@ -100,6 +109,14 @@ final class WaitingPulls implements Receivers {
         /** A request with {@code no_wait} does, unless it has a timeout and has no message yet. */
         boolean endsWhenDrained() {
             return request.getNoWait() && (hasMessages || expiresNanos == Long.MAX_VALUE);
+        }
+
+        /** A subscription that comes and goes between two checks would leave the request open. */
+        long nextTimer(long nowNanos) {
+            long next = Math.min(expiresNanos, heartbeatNanos);
+            return unconfirmed != null && nowNanos < confirmationDueNanos
+                    ? Math.min(next, nowNanos + CONFIRMATION_CHECK_NANOS)
+                    : next;
         }
 
         StatusMessage withRest(StatusMessage status) {
@@ -182,8 +199,7 @@ final class WaitingPulls implements Receivers {
         endingWhenDrained += pull.endsWhenDrained() ? 1 : 0;
         standby = null;
         isBlocked = false;
-        nextTimer =
-                Math.min(Math.min(nextTimer, nowNanos + CHECK_NANOS), Math.min(pull.expiresNanos, pull.heartbeatNanos));
+        nextTimer = Math.min(Math.min(nextTimer, nowNanos + CHECK_NANOS), pull.nextTimer(nowNanos));
     }
 
     @Override
@@ -300,6 +316,10 @@ final class WaitingPulls implements Receivers {
     }
 
     private Destination.Reach reach(Pull pull) {
+        if (pull.unconfirmed != null && sink.reach(member, pull.unconfirmed) != Destination.Reach.ABSENT) {
+            pull.inbox = pull.unconfirmed;
+            pull.unconfirmed = null;
+        }
         Destination.Reach reach = sink.reach(member, pull.inbox);
         if (reach != Destination.Reach.ABSENT) {
             pull.awaitedUntilNanos = 0;
@@ -399,7 +419,7 @@ final class WaitingPulls implements Receivers {
                     sink.send(member, pull.inbox, heartbeat.get());
                 }
             }
-            next = Math.min(next, Math.min(pull.expiresNanos, pull.heartbeatNanos));
+            next = Math.min(next, pull.nextTimer(nowNanos));
         }
         pulls = new ArrayDeque<>(pulls); // a deque never shrinks
         // A member has one watch, so several requests are polled.
