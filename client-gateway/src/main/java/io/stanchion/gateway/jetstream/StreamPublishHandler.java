@@ -296,7 +296,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
 
     /** Returns a copy with the headers that are stored, whose content must be released; null if the headers stay as they are. */
     private @Nullable Message tryRewriteHeaders(Message message) {
-        if (!RequestInfoHeader.isIn(message)) {
+        if (!RequestInfoHeader.isPresent(message)) {
             return timers.tryComplete(message);
         }
         Message original = RequestInfoHeader.remove(message);

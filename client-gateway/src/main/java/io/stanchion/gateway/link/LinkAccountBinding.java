@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLink;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
@@ -272,8 +273,17 @@ public final class LinkAccountBinding {
     /** Event loop: publishes a message from the other server with another subject or reply. */
     public void deliver(MessageFrame frame, Subject subject, @Nullable Subject reply) {
         SubjectMatch match = match(subject);
-        Subject cluster = frame.spokeCluster();
         Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
+        Message bound = tryBindRequestInfo(message);
+        try {
+            deliver(frame, bound == null ? message : bound, match);
+        } finally {
+            release(bound);
+        }
+    }
+
+    private void deliver(MessageFrame frame, Message message, SubjectMatch match) {
+        Subject cluster = frame.spokeCluster();
         String clusterName = cluster == null ? "" : nameOf(cluster);
         Tracer tracer = accountLink.account().tracer();
         TraceHeaders traced = tracer.read(message);
@@ -287,6 +297,16 @@ public final class LinkAccountBinding {
     /** Event loop: publishes a message of a leaf link to which a mapping applies. Without a destination, it is only traced. */
     public void deliverMapped(MessageFrame frame, @Nullable Subject destination, @Nullable Subject reply) {
         Message message = new Message(frame.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
+        Message bound = tryBindRequestInfo(message);
+        try {
+            deliverMapped(bound == null ? message : bound, destination);
+        } finally {
+            release(bound);
+        }
+    }
+
+    private void deliverMapped(Message message, @Nullable Subject destination) {
+        Subject reply = message.reply();
         TraceHeaders traced = accountLink.account().tracer().read(message);
         if (traced != null) {
             runTraced(message, traced, trace -> {
@@ -297,6 +317,22 @@ public final class LinkAccountBinding {
             });
         } else if (destination != null) {
             accountLink.deliverMapped(message.withSubjects(destination, reply), null);
+        }
+    }
+
+    /** Routes, gateways and the leaf links of the system account may speak for all accounts. */
+    private @Nullable Message tryBindRequestInfo(Message message) {
+        Account account = accountLink.account();
+        return message.headerBytes() == 0
+                        || nameOnWire != null
+                        || account.equals(link.context().accounts().system())
+                ? null
+                : RequestInfoHeader.tryBind(message, account.name());
+    }
+
+    private static void release(@Nullable Message copy) {
+        if (copy != null) {
+            copy.content().release();
         }
     }
 

@@ -148,6 +148,14 @@ class StreamPublishHandlerTest {
     }
 
     @Test
+    void shouldNotStoreTheRequestInfoThatAnotherServerHasAdded() {
+        js.send(ROOT, "s.a", INBOX, "Color: red\r\nNats-Request-Info: {\"acc\":\"B\"}", "");
+
+        assertThat(recordOf(js.log.streamPublications.get(0)).headers().toStringUtf8())
+                .isEqualTo("NATS/1.0\r\nColor: red\r\n\r\n");
+    }
+
+    @Test
     void shouldStoreAdvisories() {
         js.onStream("DEAD", "$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.>");
 

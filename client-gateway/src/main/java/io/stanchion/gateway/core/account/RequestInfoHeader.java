@@ -1,10 +1,15 @@
 package io.stanchion.gateway.core.account;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.trace.HeaderBlocks;
+import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.HeaderBlock;
+import java.io.IOException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +106,34 @@ public final class RequestInfoHeader {
         int at = info.indexOf(head);
         int end = at < 0 ? -1 : info.indexOf('"', at + head.length());
         return end < 0 ? null : Subject.of(info.substring(at + head.length(), end));
+    }
+
+    /** Whether the message has the header from any source, such as an import on a linked server. */
+    public static boolean isPresent(Message message) {
+        return isIn(message)
+                || (message.headerBytes() > NAME.length() && message.headers().has(NAME));
+    }
+
+    /**
+     * A leaf link speaks only for its own account, and the account names behind it mean nothing here. Returns the request with that account
+     * in the header; null if it stays as it is. A pull keeps the name for {@link #inboxIn}, which grants no rights.
+     */
+    public static @Nullable Message tryBind(Message request, String account) {
+        if (request.reply() == null
+                || !isPresent(request)
+                || request.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX
+                || JetStreamControlSubjects.mayBePull(request.subject())) {
+            return null;
+        }
+        try (JsonParser parser = Json.FACTORY.createParser(request.headers().text(NAME))) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                return remove(request);
+            }
+            String info = Json.encode(Json.readObject(parser).put("acc", account));
+            return HeaderBlocks.replace(request, otherHeaders(request).with(HeaderBlock.line(NAME, info)));
+        } catch (IOException notJson) {
+            return remove(request);
+        }
     }
 
     /** The message as its client has sent it. */

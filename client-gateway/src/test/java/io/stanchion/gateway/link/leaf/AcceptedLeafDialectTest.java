@@ -72,6 +72,27 @@ class AcceptedLeafDialectTest {
     }
 
     @Test
+    void shouldNameTheAccountOfTheLinkInTheRequestInfo() throws Exception {
+        startHub(Permissions.ALL);
+        List<String> received = new CopyOnWriteArrayList<>();
+        hub.router()
+                .subscribe(
+                        Subject.of("ask"),
+                        null,
+                        SubscriptionScope.CLUSTER,
+                        message -> received.add(message.headers().text("Nats-Request-Info")));
+        ScriptedPeer spoke = link();
+
+        for (String claim : List.of("{'acc' : 'BANK','rtt':7}", "{'acc':'BANK'")) {
+            String block = "NATS/1.0\r\nNats-Request-Info: " + claim + "\r\n\r\n";
+            spoke.say("HMSG ask inbox " + block.length() + " " + block.length(), block);
+        }
+        spoke.sync();
+
+        assertThat(received).containsExactly("{\"acc\":\"$G\",\"rtt\":7}", "");
+    }
+
+    @Test
     void shouldNotMapIntoADeniedSubject() throws Exception {
         startHub(new Permissions(rules("in.*, !out.secret"), SubjectRules.ALL, 0, 0));
         hub.router()
