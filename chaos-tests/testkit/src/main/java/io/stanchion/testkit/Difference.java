@@ -356,7 +356,7 @@ public enum Difference {
 
     DELIVERY_TO_ABSENT_CLIENT(
             Area.CONSUMERS,
-            "Serves the pull of a client that has left while any wildcard subscription matches its inbox. Pushes to a client that has left another cluster for up to a second.",
+            "Serves the pull of a client that has left while any wildcard subscription matches its inbox. Pushes through a service import that has no subscriber, and for a second to a client that has left another cluster.",
             "Keeps the messages for the next client once it knows that the client has left.",
             "Such a delivery waits for `ack_wait`, and counts for `max_deliver`."),
     UNLIMITED_ACK_PENDING(
@@ -436,7 +436,7 @@ public enum Difference {
             "A will reaches the same subscribers as other messages on its topic."),
     MQTT_IMPORTED_MESSAGE(
             Area.MQTT,
-            "Gives a subscription with QoS 1 or 2 no imported message that was published with QoS 1 or 2.",
+            "Gives a subscription with QoS 1 or 2 no message of such a QoS that an import brings, or that is mapped when it comes from a leaf link.",
             "Delivers the message with QoS 0.",
             "A higher QoS must not lose more messages than QoS 0."),
     MQTT_PARENT_FILTER(
@@ -485,6 +485,16 @@ public enum Difference {
             "Applies `import` of a route only to subscriptions.",
             "Also checks each message that comes in.",
             "A subscriber to `>` must get nothing that `import` denies."),
+    DELIVERY_SUBJECT_BEHIND_GATEWAY(
+            Area.LINKS,
+            "Shows the deliver subject for a push delivery that passes a service import and then a gateway.",
+            "Shows the stored subject.",
+            "A client sees the same subject on every path."),
+    STALE_INTEREST_OF_IMPORT(
+            Area.LINKS,
+            "Can keep the interest of a stream import on a leaf link or a gateway after the last subscriber has left.",
+            "Withdraws it. A request gets the status 503, and a push consumer waits.",
+            "Otherwise requests time out, and deliveries count for `max_deliver`."),
     LINK_FLOOD(
             Area.LINKS,
             "Lets all accounts wait behind one account that floods a route or a gateway.",

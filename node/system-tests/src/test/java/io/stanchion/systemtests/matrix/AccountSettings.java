@@ -78,7 +78,9 @@ final class AccountSettings {
     }
 
     private void addService(Case added, String subject, String options) {
-        account(added.originAccount()).exports.add("{ service: '" + subject + "', response_type: stream }");
+        account(added.originAccount())
+                .exports
+                .add("{ service: '" + subject + "', response_type: stream, response_threshold: '1h' }");
         account(added.destinationAccount()).imports.add(entry("service", added.originAccount(), subject, options));
     }
 

@@ -1,6 +1,7 @@
 package io.stanchion.systemtests.matrix;
 
 import io.stanchion.systemtests.matrix.Hop.Site;
+import io.stanchion.testkit.Difference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -58,7 +59,12 @@ record Case(Producer producer, Sharing sharing, Hop hop, Receiver receiver) {
     /** False if the case repeats another one, or if its path cannot carry its messages on any server. */
     private boolean isMeaningful() {
         if (!receiver.isRemote()) {
-            return producer != Producer.SYSTEM_EVENT || sharing != Sharing.SERVICE_IMPORT;
+            boolean leavesByLeaf = hop.isLeaf() && hop.from == Site.MAIN;
+            return switch (producer) {
+                case SYSTEM_EVENT -> sharing != Sharing.SERVICE_IMPORT;
+                case KV_PUT -> !leavesByLeaf || sharing == Sharing.SAME_ACCOUNT;
+                default -> true;
+            };
         }
         return switch (sharing) {
             case SAME_ACCOUNT -> hop.isLink();
@@ -68,11 +74,12 @@ record Case(Producer producer, Sharing sharing, Hop hop, Receiver receiver) {
         };
     }
 
-    /** A consumer's recovery depends on timers. And nats-server is no oracle for a leaf link, see {@link io.stanchion.testkit.Difference#LEAF_AFTER_RELOAD}. */
+    /** A consumer's recovery depends on timers. And nats-server is no oracle for a leaf link, see {@link Difference#LEAF_AFTER_RELOAD}. */
     boolean canSuspendSharing() {
         return !receiver.isRemote() && !(sharing.isStreamImport() && hop.isLeaf() && hop.from == Site.MAIN);
     }
 
+    @SuppressWarnings("EnumOrdinal") // the name only has to be short, and unique in one run
     private String account(String role) {
         return role + producer.ordinal() + "_" + sharing.ordinal() + "_" + hop.ordinal() + "_" + receiver.ordinal();
     }

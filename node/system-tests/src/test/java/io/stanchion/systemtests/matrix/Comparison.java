@@ -1,6 +1,5 @@
 package io.stanchion.systemtests.matrix;
 
-import io.stanchion.systemtests.matrix.Finding.Type;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -9,7 +8,7 @@ import java.util.stream.Stream;
 record Comparison(Run reference, Run ours) {
     /** Whether nats-server has shown something that Stanchion may still show. */
     boolean isBehind() {
-        return failure().isEmpty() && findings().anyMatch(finding -> finding.type() == Type.LOST);
+        return failure().isEmpty() && findings().anyMatch(finding -> finding.type() == Finding.Type.LOST);
     }
 
     /** One line for each kind of unintended difference, with the labels of its messages. */

@@ -5,7 +5,7 @@ enum Disturbance {
     ABSENCE {
         @Override
         void apply(Matrix matrix) {
-            matrix.step("leave", Run::leave);
+            matrix.changeInterest("leave", Run::leave);
             matrix.produce("away");
             matrix.step("return", Run::join);
             matrix.produce("returned");
@@ -14,8 +14,8 @@ enum Disturbance {
     ABSENCE_WITH_BYSTANDER {
         @Override
         void apply(Matrix matrix) {
-            matrix.step("leave", Run::leave);
-            matrix.step("add a bystander", Run::addBystander);
+            matrix.changeInterest("leave", Run::leave);
+            matrix.changeInterest("add a bystander", Run::addBystander);
             matrix.produce("overheard");
             matrix.step("remove the bystander", Run::removeBystander);
             matrix.step("return", Run::join);
@@ -48,7 +48,7 @@ enum Disturbance {
     ABSENCE_WITH_LEADER_CHANGE {
         @Override
         void apply(Matrix matrix) {
-            matrix.step("leave", Run::leave);
+            matrix.changeInterest("leave", Run::leave);
             matrix.produce("away-old-leader");
             matrix.change(Network::changeLeader);
             matrix.produce("away-new-leader");

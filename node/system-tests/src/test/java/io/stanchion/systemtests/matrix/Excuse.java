@@ -1,6 +1,5 @@
 package io.stanchion.systemtests.matrix;
 
-import io.stanchion.systemtests.matrix.Finding.Type;
 import io.stanchion.testkit.Difference;
 import java.util.List;
 import java.util.function.Predicate;
@@ -8,21 +7,44 @@ import java.util.regex.Pattern;
 
 /** How an intended difference shows in the matrix: in which cases, and as which {@link Finding#toString findings}. */
 record Excuse(Difference difference, Predicate<Case> cases, Pattern findings) {
-    private static final String NOTHING_PENDING = "(ADDS num_ack_pending 0|LACKS num_ack_pending [1-9]) .*";
+    /** Where nats-server has unacknowledged messages, Stanchion has at most the message that the bystander has got. */
+    private static final String FEWER_PENDING = "(ADDS num_ack_pending [01]|LACKS num_ack_pending [1-9]) .*";
 
     private static final List<Excuse> ALL = List.of(
             new Excuse(Difference.MQTT_HEADERS, each -> each.producer().isMqtt(), "ADDS (Nmqtt-Stored|Nats-Msg-Id):.*"),
             new Excuse(
                     Difference.MQTT_MAPPED_WILL,
                     each -> each.producer() == Producer.MQTT_WILL && each.sharing() == Sharing.MAPPING,
-                    "EXTRA .*"),
+                    "(EXTRA|REPEATED) .*"),
             new Excuse(
                     Difference.MQTT_IMPORTED_MESSAGE,
                     each -> each.producer().isMqtt()
-                            && each.sharing().crossesAccounts()
+                            && (each.sharing().crossesAccounts()
+                                    || (each.sharing() == Sharing.MAPPING
+                                            && each.hop().isLeaf()))
                             && each.receiver() == Receiver.MQTT_SESSION,
                     "EXTRA .received.: .*"),
             new Excuse(Difference.LEAF_AFTER_RELOAD, each -> each.hop().isLeaf(), "EXTRA .answer 503.: unshared"),
+            new Excuse(
+                    Difference.STALE_INTEREST_OF_IMPORT,
+                    each -> each.hop().isLink()
+                            && each.sharing().isStreamImport()
+                            && each.receiver() == Receiver.REMOTE_PUSH,
+                    "EXTRA .received.: away.*|" + FEWER_PENDING),
+            new Excuse(
+                    Difference.STALE_INTEREST_OF_IMPORT,
+                    each -> each.hop().isLink() && each.sharing().isStreamImport(),
+                    "EXTRA .answer 503.: (away.*|overheard|unshared)"),
+            new Excuse(
+                    Difference.DELIVERY_TO_ABSENT_CLIENT,
+                    each -> each.sharing() == Sharing.SERVICE_IMPORT && each.receiver() == Receiver.REMOTE_PUSH,
+                    "EXTRA .received.: away.*|" + FEWER_PENDING),
+            new Excuse(
+                    Difference.DELIVERY_SUBJECT_BEHIND_GATEWAY,
+                    each -> each.hop().isGateway()
+                            && each.sharing() == Sharing.SERVICE_IMPORT
+                            && each.receiver().isRemote(),
+                    "(LACKS subject deliver.worker|ADDS subject .*) .received.: .*"),
             new Excuse(Difference.MIXED_JETSTREAM, each -> each.hop().isGateway(), "ADDS domain=.*"),
             new Excuse(
                     Difference.SOURCE_IN_OWN_DOMAIN,
@@ -31,12 +53,12 @@ record Excuse(Difference difference, Predicate<Case> cases, Pattern findings) {
             new Excuse(
                     Difference.DELIVERY_TO_ABSENT_CLIENT,
                     each -> each.receiver() == Receiver.PULL || each.receiver() == Receiver.REMOTE_PULL,
-                    "EXTRA .received.: overheard|" + NOTHING_PENDING),
+                    "EXTRA .received.: overheard|" + FEWER_PENDING),
             new Excuse(
                     Difference.DELIVERY_TO_ABSENT_CLIENT,
                     each -> each.hop().isGateway()
                             && (each.receiver().isRemote() || each.receiver() == Receiver.MQTT_SESSION),
-                    "EXTRA .received.: (away.*|overheard)|" + NOTHING_PENDING));
+                    "EXTRA .received.: (away.*|overheard)|" + FEWER_PENDING));
 
     private Excuse(Difference difference, Predicate<Case> cases, String findings) {
         this(difference, cases, Pattern.compile(findings));
@@ -44,7 +66,7 @@ record Excuse(Difference difference, Predicate<Case> cases, Pattern findings) {
 
     /** Nothing excuses a lost message. */
     static boolean covers(Case tested, Finding finding) {
-        return finding.type() != Type.LOST
+        return finding.type() != Finding.Type.LOST
                 && ALL.stream()
                         .anyMatch(excuse -> excuse.cases.test(tested)
                                 && excuse.findings.matcher(finding.toString()).matches());

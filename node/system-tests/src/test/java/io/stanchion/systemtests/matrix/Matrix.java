@@ -24,15 +24,18 @@ final class Matrix implements AutoCloseable {
     private static final int QUIET_ROUNDS = 6;
     private static final Duration ROUND_INTERVAL = Duration.ofMillis(40);
 
+    /** nats-server serves a pull without interest for two seconds, and checks the interest behind a gateway every second. */
+    private static final Duration INTEREST_DELAY = Duration.ofSeconds(2);
+
     /** How long a step waits for a missing message. */
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("matrix.patience.seconds", 20));
+    private static final Duration MESSAGE_TIMEOUT = Duration.ofSeconds(Long.getLong("matrix.timeout.seconds", 20));
 
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final List<Network> networks = new ArrayList<>();
     private final List<Run> runs = new ArrayList<>();
     private final List<Comparison> comparisons = new ArrayList<>();
 
-    /** The comparisons that have not yet exhausted the patience. */
+    /** The comparisons in which no message has timed out yet. */
     private final List<Comparison> awaited = new ArrayList<>();
 
     interface Step {
@@ -68,7 +71,7 @@ final class Matrix implements AutoCloseable {
         disturbances.forEach(disturbance -> disturbance.apply(this));
         produce("last");
         attempt(runs, "inspect", Run::inspect);
-        settle(Run::inspect);
+        settle(Duration.ZERO, Run::inspect);
         return comparisons;
     }
 
@@ -78,7 +81,13 @@ final class Matrix implements AutoCloseable {
 
     void step(String name, Step step) {
         attempt(runs, name, step);
-        settle(run -> {});
+        settle(Duration.ZERO, run -> {});
+    }
+
+    /** A step whose effect nats-server may notice only by a timer. */
+    void changeInterest(String name, Step step) {
+        attempt(runs, name, step);
+        settle(INTEREST_DELAY, run -> {});
     }
 
     private void attempt(List<Run> some, String name, Step step) {
@@ -87,26 +96,30 @@ final class Matrix implements AutoCloseable {
 
     void change(ThrowingConsumer<Network> change) {
         inParallel(networks, change);
-        settle(run -> {});
+        settle(Duration.ZERO, run -> {});
     }
 
     /** @param catchUp is repeated for the runs that are behind nats-server */
-    private void settle(Step catchUp) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private void settle(Duration delay, Step catchUp) {
+        long deadline = System.nanoTime() + MESSAGE_TIMEOUT.toNanos();
         AtomicInteger quietRounds = new AtomicInteger();
-        await().forever().pollInSameThread().pollInterval(ROUND_INTERVAL).until(() -> {
-            int before = observationCount();
-            inParallel(networks, Network::roundTrip);
-            runs.forEach(run -> run.attempt("receive", run::poll));
-            List<Comparison> behind =
-                    awaited.stream().filter(Comparison::isBehind).toList();
-            attempt(behind.stream().map(Comparison::ours).toList(), "catch up", catchUp);
-            quietRounds.set(observationCount() == before ? quietRounds.get() + 1 : 0);
-            if (System.nanoTime() - deadline > 0) {
-                awaited.removeAll(behind);
-            }
-            return behind.isEmpty() && quietRounds.get() >= QUIET_ROUNDS;
-        });
+        await().forever()
+                .pollInSameThread()
+                .pollDelay(delay)
+                .pollInterval(ROUND_INTERVAL)
+                .until(() -> {
+                    int before = observationCount();
+                    inParallel(networks, Network::roundTrip);
+                    runs.forEach(run -> run.attempt("receive", run::poll));
+                    List<Comparison> behind =
+                            awaited.stream().filter(Comparison::isBehind).toList();
+                    attempt(behind.stream().map(Comparison::ours).toList(), "catch up", catchUp);
+                    quietRounds.set(observationCount() == before ? quietRounds.get() + 1 : 0);
+                    if (System.nanoTime() - deadline > 0) {
+                        awaited.removeAll(behind);
+                    }
+                    return behind.isEmpty() && quietRounds.get() >= QUIET_ROUNDS;
+                });
     }
 
     private int observationCount() {

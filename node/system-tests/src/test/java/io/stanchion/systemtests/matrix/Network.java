@@ -133,7 +133,7 @@ final class Network implements AutoCloseable {
     }
 
     int port(Site site, int node) {
-        return servers.get(site.ordinal()).port(node);
+        return servers.get(site == Site.MAIN ? 0 : 1).port(node);
     }
 
     Client connect(Site site, int node, String account) throws IOException {
