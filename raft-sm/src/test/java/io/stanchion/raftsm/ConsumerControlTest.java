@@ -279,10 +279,12 @@ final class ConsumerControlTest extends JetStreamConsumerFixture {
 
     @Test
     void shouldCountScatteredExhaustedMessagesAsRedelivered() {
-        create(explicit().setMaxDeliver(1).setFilterSubject("s.x"));
+        create(explicit().setMaxDeliver(2).setFilterSubject("s.x"));
         for (int i = 0; i < 50; i++) {
             publish("s.x", "s.y");
         }
+        fetch(50);
+        after(2_000);
         fetch(50);
         after(2_000);
         commit();

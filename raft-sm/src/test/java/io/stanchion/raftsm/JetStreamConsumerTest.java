@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.limit.Limit;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.command.ReportProgressProto;
@@ -511,7 +512,62 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
 
         assertThat(leader.advisories)
                 .filteredOn(each -> each.getKind() == Advisory.Kind.MESSAGE_TERMINATED)
-                .hasSize(256);
+                .hasSize(256)
+                .extracting(Advisory::getReason)
+                .containsOnly("Unacknowledged message was deleted");
         assertThat(leader.limitCounters.count(Limit.TERMINATED_ADVISORIES)).isEqualTo(44);
+    }
+
+    @Test
+    void shouldCountNoRedeliveriesWithOneAttemptAndReportALateTermination() {
+        create(explicit().setMaxDeliver(1));
+        pull("i", batch(1));
+        after(2_000);
+        assertThat(leader.info("C").getNumRedelivered()).isZero();
+
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        assertThat(leader.advisories)
+                .extracting(Advisory::getKind)
+                .endsWith(Advisory.Kind.MAX_DELIVERIES, Advisory.Kind.MESSAGE_TERMINATED);
+    }
+
+    @Test
+    void shouldSampleAnAckButNoTermination() {
+        create(explicit().setSampleFreq("100"));
+        pull("i", batch(2));
+        after(0);
+        ack(ConsumerAck.Kind.TERM, 1, 0);
+        ack(2);
+        assertThat(leader.advisories)
+                .filteredOn(each -> each.getKind() == Advisory.Kind.ACK_SAMPLED)
+                .extracting(Advisory::getStreamSeq)
+                .containsExactly(2L);
+    }
+
+    @Test
+    void shouldRefuseANoWaitRequestOnlyIfOthersWaitForMoreThanIsLeft() {
+        create(explicit().setMaxAckPending(1));
+        pull("a", batch(5));
+        after(0);
+        pull("b", batch(1).setNoWait(true));
+        pull("c", batch(1).setNoWait(true));
+        assertThat(after(0)).containsExactly("c 408 Requests Pending");
+    }
+
+    @Test
+    void shouldNameTheWrongPolicyOfAConsumerOfAWorkQueue() {
+        createStream(StreamConfig.Retention.WORKQUEUE);
+        put(explicit());
+        assertThat(errorOf("C", explicit().setAckPolicy(AckPolicy.ACK_ALL)))
+                .isEqualTo(JetStreamError.CONSUMER_FIELD_NOT_UPDATABLE);
+        assertThat(errorOf("D", explicit().setDeliverPolicy(DeliverPolicy.DELIVER_NEW)))
+                .isEqualTo(JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL);
+    }
+
+    private JetStreamError errorOf(String name, ConsumerConfig.Builder config) {
+        return JetStreamError.of(leader.apply(StreamLog.put(name, config.setDurableName(name)))
+                .getConsumer()
+                .getError());
     }
 }

@@ -175,23 +175,19 @@ public final class ConsumerConfigRules {
                         .sum();
     }
 
+    /** {@link #checkUpdate} refuses other policies for a consumer that exists. */
     private @Nullable ApiError checkWorkQueue(String name, ConsumerConfig config) {
-        if (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT
+        boolean isNew = consumers.stream().noneMatch(known -> known.name().equals(name));
+        if (config.getDeliverSubject().isEmpty() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE) {
+            return JetStreamError.WORKQUEUE_PULL_REQUIRES_ACK.toProto();
+        } else if (isNew
+                && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_EXPLICIT
                 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
-            boolean isPullWithoutAcks =
-                    config.getDeliverSubject().isEmpty() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE;
-            return (isPullWithoutAcks
-                            ? JetStreamError.WORKQUEUE_PULL_REQUIRES_ACK
-                            : JetStreamError.WORKQUEUE_REQUIRES_EXPLICIT_ACK)
-                    .toProto();
+            return JetStreamError.WORKQUEUE_REQUIRES_EXPLICIT_ACK.toProto();
+        } else if (isNew && config.getDeliverPolicy() != ConsumerConfig.DeliverPolicy.DELIVER_ALL) {
+            return JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
         }
-        ApiError overlap = checkOverlap(name, JetStreamMemberState.filtersOf(config));
-        if (overlap != null) {
-            return overlap;
-        }
-        return config.getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
-                ? null
-                : JetStreamError.WORKQUEUE_REQUIRES_DELIVER_ALL.toProto();
+        return checkOverlap(name, JetStreamMemberState.filtersOf(config));
     }
 
     private @Nullable ApiError checkOverlap(String name, List<String> filters) {

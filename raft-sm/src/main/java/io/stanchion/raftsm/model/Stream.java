@@ -438,9 +438,11 @@ public sealed class Stream permits ChannelBackedStream {
         return sweepLast != 0 || content.timers.isAdjusting() || isBeyondTotals() || hasExpiredMessage(out);
     }
 
+    /** With {@code discard: new}, these limits only refuse messages. An update that lowers them removes nothing. */
     private boolean isBeyondTotals() {
-        return (config.getMaxMsgs() > 0 && content.messages > config.getMaxMsgs())
-                || (config.getMaxBytes() > 0 && content.bytes > config.getMaxBytes());
+        return ((config.getMaxMsgs() > 0 && content.messages > config.getMaxMsgs())
+                        || (config.getMaxBytes() > 0 && content.bytes > config.getMaxBytes()))
+                && config.getDiscard() != StreamConfig.Discard.NEW;
     }
 
     private boolean hasExpiredMessage(EffectCollector out) {

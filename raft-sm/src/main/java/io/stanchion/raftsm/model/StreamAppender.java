@@ -311,7 +311,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             counterValues.add(sum.state().value());
             editor.closeRunIfLarge();
         }
-        store(isNeeded ? conditions.getRollup() : Rollup.NONE, isNeeded);
+        store(conditions.getRollup(), isNeeded);
         stream.ids().onStored(id, editor.content().last, config.getDuplicateWindowNanos(), out.timeNanos());
     }
 
@@ -408,12 +408,12 @@ sealed class StreamAppender permits ChannelStreamAppender {
         } else if (config.getMaxMsgs() > 0 && content.messages >= config.getMaxMsgs()) {
             return JetStreamError.MAX_MESSAGES_EXCEEDED.toProto();
         }
-        return config.getMaxBytes() > 0 && content.bytes - freedBytes + size > config.getMaxBytes()
+        return config.getMaxBytes() > 0 && size > freedBytes && content.bytes - freedBytes + size > config.getMaxBytes()
                 ? JetStreamError.MAX_BYTES_EXCEEDED.toProto()
                 : null;
     }
 
-    /** A message that no consumer needs takes a sequence like any other, and is removed at once. */
+    /** A message that no consumer needs takes a sequence like any other, and is removed at once. Its rollup applies. */
     void store(Rollup rollup, boolean isNeeded) {
         if (isNeeded && config.hasRepublish() && !isResent) {
             toRepublish.add(new MessagesToRepublish.Message(sequence, timeNanos, lastOfSubject(""), presentRecord()));
@@ -439,12 +439,13 @@ sealed class StreamAppender permits ChannelStreamAppender {
             stream.sweepLater(row.last, row.last);
         }
 
+        if (rollup == Rollup.SUBJECT) {
+            limitSubject(row, 1);
+        } else if (isNeeded && config.getMaxMsgsPerSubject() > 0) {
+            limitSubject(row, config.getMaxMsgsPerSubject());
+        }
         if (!isNeeded) {
             editor.removeNewest();
-        } else if (rollup == Rollup.SUBJECT) {
-            limitSubject(row, 1);
-        } else if (config.getMaxMsgsPerSubject() > 0) {
-            limitSubject(row, config.getMaxMsgsPerSubject());
         }
     }
 

@@ -577,6 +577,39 @@ class StreamTest {
     }
 
     @Test
+    void shouldKeepAllMessagesWhenTheLimitsOfAStreamThatDiscardsNewOnesAreLowered() {
+        StreamConfig.Builder config =
+                config().setDiscard(StreamConfig.Discard.NEW).setMaxMsgsPerSubject(1);
+        apply(StreamCommands.create(config));
+        apply(publish(5, i -> "s." + i));
+        apply(StreamCommands.update(config.setMaxMsgs(2).setMaxBytes(100)));
+        apply(TICK);
+
+        assertThat(errorOf(publish(1, i -> "s.9"))).isEqualTo("MAX_MESSAGES_EXCEEDED");
+        assertThat(errorOf(publish(1, i -> "s.4")))
+                .as("a replacement of the same size")
+                .isEmpty();
+        assertThat(stream().content().messages()).isEqualTo(5);
+
+        apply(StreamCommands.update(config.setDiscard(StreamConfig.Discard.OLD)));
+        assertThat(stream().content().messages()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldApplyTheRollupOfAMessageThatNoConsumerNeeds() {
+        apply(StreamCommands.create(
+                config().setRetention(StreamConfig.Retention.INTEREST).setAllowRollup(true)));
+        putConsumer("C", 2);
+        apply(publish(3, i -> "s.wanted.1"));
+        apply(publish("s.other", PublishConditions.newBuilder().setRollup(PublishConditions.Rollup.SUBJECT)));
+        assertThat(stream().content().messages()).isEqualTo(3);
+
+        apply(publish("s.other", PublishConditions.newBuilder().setRollup(PublishConditions.Rollup.ALL)));
+        assertThat(stream().content().messages()).isZero();
+        assertThat(stream().content().last()).isEqualTo(5);
+    }
+
+    @Test
     void shouldFindTheLastMessageBeforeAnEndlessHoleOfAMirror() {
         long far = 1L << 62;
         apply(StreamCommands.create(named("T")));

@@ -131,7 +131,8 @@ final class StreamModel {
         } else if (!replaces && config.getMaxMsgs() > 0 && messages.size() >= config.getMaxMsgs()) {
             return "maximum messages exceeded";
         }
-        return config.getMaxBytes() > 0 && bytes() + size - (replaces ? same.get(0).size : 0) > config.getMaxBytes()
+        long growth = (long) size - (replaces ? same.get(0).size : 0);
+        return config.getMaxBytes() > 0 && growth > 0 && bytes() + growth > config.getMaxBytes()
                 ? "maximum bytes exceeded"
                 : "";
     }
@@ -160,6 +161,9 @@ final class StreamModel {
     }
 
     private void limitTotals() {
+        if (config.getDiscard() == Discard.NEW) {
+            return;
+        }
         while ((config.getMaxMsgs() > 0 && messages.size() > config.getMaxMsgs())
                 || (config.getMaxBytes() > 0 && bytes() > config.getMaxBytes())) {
             messages.pollFirstEntry();

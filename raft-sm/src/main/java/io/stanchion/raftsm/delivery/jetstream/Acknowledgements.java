@@ -74,13 +74,14 @@ final class Acknowledgements {
 
     /** Returns the sequence up to which all of these acks have taken effect. */
     long apply(SequenceRanges acked, List<ConsumerAck> others, long nowNanos) {
-        samplesLeft = SAMPLES_PER_REQUEST_MAX;
+        samplesLeft = 0; // a termination is not sampled
         long until = member.position();
         for (ConsumerAck ack : others) {
             if (ack.getStreamSeq() > 0 && ack.getStreamSeq() <= member.position() && !apply(ack, nowNanos)) {
                 until = Math.min(until, ack.getStreamSeq() - 1);
             }
         }
+        samplesLeft = SAMPLES_PER_REQUEST_MAX;
         SequenceRanges done = acked.upTo(member.position());
         if (done.ranges() > 0) {
             long last = done.last(done.ranges() - 1);
@@ -104,9 +105,10 @@ final class Acknowledgements {
                 if (held != null && !ack.getSkip() && deadLetters.isOn()) {
                     return held.isExhausted() || tryTerminate(held, ack);
                 }
+                boolean isOpen = isPending || redeliveries.exhausted().hasAny(sequence, sequence);
                 boolean isSettled =
                         settle(SequenceRanges.of(isCumulative ? 1 : sequence, sequence), nowNanos) > sequence;
-                if (isPending && isSettled) {
+                if (isOpen && isSettled) {
                     advisories.onAck(Advisory.Kind.MESSAGE_TERMINATED, ack);
                 }
                 return isSettled;

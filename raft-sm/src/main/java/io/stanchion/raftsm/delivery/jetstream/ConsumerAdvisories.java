@@ -68,7 +68,7 @@ final class ConsumerAdvisories {
     }
 
     /** Pending messages were deleted. */
-    void onDeleted(List<Range> ranges, String reason, FirstDeliverySequences firstDeliveries) {
+    void onDeleted(List<Range> ranges, FirstDeliverySequences firstDeliveries) {
         long dropped = ranges.stream().mapToLong(Range::size).sum() - DELETED_MESSAGES_MAX;
         if (dropped > 0) {
             String format = "sent no advisories for deleted messages of stream {} account={}";
@@ -82,7 +82,7 @@ final class ConsumerAdvisories {
                     sequence = range.after(sequence)) {
                 publish(about(Advisory.Kind.MESSAGE_TERMINATED, sequence, range.redeliveries() + 1L)
                         .setConsumerSeq(firstDeliveries.firstOf(sequence))
-                        .setReason(reason));
+                        .setReason("Unacknowledged message was deleted"));
                 left--;
             }
         }

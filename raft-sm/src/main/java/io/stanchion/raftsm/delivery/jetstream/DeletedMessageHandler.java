@@ -47,12 +47,7 @@ record DeletedMessageHandler(
                 pending.addAll(member.pending().within(deleted.first(i), deleted.last(i)));
             }
             pending.removeIf(KeyOrder::isWaiting);
-            advisories.onDeleted(
-                    pending,
-                    cause == StreamChange.Cause.LIMITS
-                            ? "Message deleted by stream limits"
-                            : "Unacknowledged message was deleted",
-                    firstDeliveries);
+            advisories.onDeleted(pending, firstDeliveries);
         }
         drop(deleted);
     }

@@ -472,7 +472,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         } else if (cursor.window().count() == 0) {
             return request.getExpiresNanos() > 0 ? null : StatusMessage.NO_MESSAGES;
         }
-        return receivers.demand() >= cursor.window().count() ? StatusMessage.REQUESTS_PENDING : null;
+        return receivers.demand() > cursor.window().count() ? StatusMessage.REQUESTS_PENDING : null;
     }
 
     /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
@@ -517,12 +517,19 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                         .setStreamSeq(member.ackFloor())
                         .setLastActiveNanos(acknowledgedNanos))
                 .setNumAckPending(order == null ? member.pendingOfAll() : unacknowledged())
-                .setNumRedelivered(member.index().redeliveredMessages() + redeliveries.exhaustedMessages())
+                .setNumRedelivered(redelivered())
                 .setPauseRemainingNanos(Math.max(0, state.config().getPauseUntilNanos() - logNanos.getAsLong()))
                 .setNumPending(sender.undelivered() + member.undelivered().size())
                 .setActivity(activity());
         receivers.addTo(info);
         return info.build();
+    }
+
+    /** With one attempt, the exhausted messages were never redelivered. */
+    private long redelivered() {
+        return state.config().getMaxDeliver() == 1
+                ? 0
+                : member.index().redeliveredMessages() + redeliveries.exhaustedMessages();
     }
 
     private ConsumerActivity.Builder activity() {
