@@ -274,6 +274,21 @@ public enum Difference {
             "Refuses a request with an unknown field, unless it has `strict: false`.",
             "Ignores the field. `strict: true` only causes a warning.",
             "Clients that were written for earlier versions keep working."),
+    ERROR_PRECEDENCE(
+            Area.JETSTREAM,
+            "Reports the first fault of a request with several faults, in the order of its checks.",
+            "May report another of these faults.",
+            "The node of the client checks a request before the leader compares it with the stream."),
+    ERROR_TEXTS(
+            Area.JETSTREAM,
+            "Lists the consumers in the error 10069 in any order, and repeats a word in one text of the error 10094.",
+            "Sorts the consumers, and has the word once.",
+            "Replies must be equal on all nodes, and the repetition is a typing error."),
+    REPLY_FIELDS(
+            Area.JETSTREAM,
+            "Has empty result fields beside an `error`, `null` for no stream names, and `limit: 0` for no subjects. Omits `_nats.ver` in a list of consumers.",
+            "Omits those result fields, and has `[]`, the page size and the version. The reply to a reset always has `Nats-Stream-Identity`.",
+            "Each kind of reply has one form."),
     API_COUNTERS(
             Area.JETSTREAM,
             "Adds up `api.total` and `api.errors` of all servers in the account information.",
@@ -295,6 +310,61 @@ public enum Difference {
             "Takes `*` in the subject of a rollup as a wildcard: a purge of the key `orders.*` deletes `orders.1`.",
             "Takes the subject literally. Purge the stream with a filter instead.",
             "The permission to publish to one subject must not delete others."),
+    EMPTY_STREAM(
+            Area.STREAMS,
+            "Can report `first_seq: 1`, or sequence 0 as deleted, for a stream that has never had a message.",
+            "Reports `first_seq: 0`, and nothing as deleted.",
+            "In nats-server, these values depend on the storage type and on earlier requests."),
+    DELETE_OF_MISSING_MESSAGE(
+            Area.STREAMS,
+            "Answers the delete of a missing message with the error 10043 or 10057, depending on the storage type and its files.",
+            "Answers with 10043 for a removed message, and with 10057 for a sequence that was never used.",
+            "The storage layout differs."),
+    PURGE_BEYOND_END(
+            Area.STREAMS,
+            "Continues at the `seq` of a purge if that is beyond the end of the stream.",
+            "Removes the same messages, and continues after the last sequence. Use `first_seq` to start a stream at a sequence.",
+            "A large `seq` that means all messages must not use up the sequences."),
+    DUPLICATE_BEFORE_EXPECTATIONS(
+            Area.STREAMS,
+            "On a single server, refuses a duplicate whose expected sequence is outdated.",
+            "Acknowledges it as a duplicate.",
+            "The retry of a stored message must not look like a conflict."),
+    LONGER_DUPLICATE_WINDOW(
+            Area.STREAMS,
+            "Forgets a message ID at the end of `duplicate_window`, also if an update makes the window longer afterwards.",
+            "May recognize such an ID again if it is within the new window.",
+            "IDs are deleted in batches."),
+    INVALID_HEADER(
+            Area.STREAMS,
+            "Acknowledges a message with an invalid header, such as `Nats-TTL: soon`, in some cases in which it does not store the message.",
+            "Always refuses it.",
+            "The node of the client checks the headers."),
+    REPLACEMENT_AT_MAX_BYTES(
+            Area.STREAMS,
+            "With `discard: new`, can refuse a message that replaces a smaller one of its subject, although the result fits into `max_bytes`.",
+            "Stores the message if the result fits.",
+            "The limit is not exceeded."),
+    ROLLUP_AT_LIMIT(
+            Area.STREAMS,
+            "Enforces `max_msgs` and `max_bytes` before a rollup, and so can remove a message of another subject.",
+            "Applies the rollup first.",
+            "The stream has room for that message."),
+    INTEREST_CLEANUP(
+            Area.STREAMS,
+            "Can keep messages that no consumer needs, after an update to the retention `interest`, or if a consumer starts after them.",
+            "Removes them at once.",
+            "The content of the stream does not depend on when a cleanup runs."),
+    MULTI_LAST_BEYOND_END(
+            Area.STREAMS,
+            "Can answer `multi_last` with `404 No Results` if no message is stored at `up_to_seq`.",
+            "Returns the last messages up to that sequence.",
+            "These messages exist."),
+    IMPLIED_SETTINGS(
+            Area.STREAMS,
+            "Accepts counters with delete markers, and the sealing of a stream with schedules. It then refuses the configuration that it reports.",
+            "Refuses counters with delete markers, and accepts updates of such a sealed stream.",
+            "A configuration that was read back must be valid."),
     REMOVAL_IN_STEPS(
             Area.STREAMS,
             "Removes all messages of a purge, a rollup or a lower limit at once.",
@@ -381,16 +451,101 @@ public enum Difference {
             "Treats a delivery that was lost with a crashed leader like any other.",
             "Does not count a delivery that may have been lost against `max_deliver`. With the ack policy `all`, repeats it before any newer message.",
             "Otherwise a message that no client has seen could be used up or acknowledged."),
+    POSITION_OVER_GAPS(
+            Area.CONSUMERS,
+            "Moves `delivered` and `ack_floor` over removed, filtered and exhausted messages only at some events, such as a purge.",
+            "Reports the floor just below the oldest unacknowledged message, and both positions at least at the start of the stream.",
+            "The positions follow from the present state."),
+    LAST_ACK_TIME(
+            Area.CONSUMERS,
+            "Sets `last_active` of the ack floor when a message is acknowledged or removed.",
+            "Sets it when a client sends any kind of ack.",
+            "It shows whether the workers are alive."),
+    REDELIVERY_ORDER(
+            Area.CONSUMERS,
+            "Redelivers messages in the order of their NAKs and timeouts.",
+            "Redelivers the oldest due message first. A push consumer with `max_ack_pending: 1` redelivers only its oldest unacknowledged message.",
+            "The order of the stream is kept, and the ack floor advances sooner."),
+    LAST_DELIVERY(
+            Area.CONSUMERS,
+            "May notice only at the next pull that a message has reached `max_deliver`.",
+            "Sends the advisory, and frees the place in `max_ack_pending`, as soon as the last delivery has failed.",
+            "A dead letter must not wait for a worker."),
+    LATE_PROGRESS(
+            Area.CONSUMERS,
+            "Redelivers a message that is already due, in spite of `+WPI`.",
+            "Restarts its ack wait.",
+            "A worker still has the message."),
+    NO_WAIT_AT_LIMIT(
+            Area.CONSUMERS,
+            "Leaves a pull with `no_wait` open at `max_ack_pending`, also if no message is left.",
+            "Ends it with `404 No Messages` if no message is left.",
+            "The client has asked not to wait."),
+    REMOVED_WHILE_PENDING(
+            Area.CONSUMERS,
+            "Can count a removed message as pending, unacknowledged or redelivered, or wait for its ack, after a purge, a rollup or a change of the filter.",
+            "Drops the message from the consumer at once.",
+            "It cannot be delivered again, and would hold a place in `max_ack_pending`."),
+    PURGE_AND_REDELIVERY(
+            Area.CONSUMERS,
+            "At a purge or a rollup, forgets which remaining messages are due, and can forget that they are unacknowledged or exhausted.",
+            "Keeps the state of the messages that remain.",
+            "They would be redelivered late or never."),
+    REMOVAL_WITH_ACK_ALL(
+            Area.CONSUMERS,
+            "With `ack_policy: all`, takes the removal of an unacknowledged message as an ack of all earlier messages.",
+            "Keeps the earlier messages unacknowledged.",
+            "No client has acknowledged them."),
+    NEXT_WITHOUT_ACKS(
+            Area.CONSUMERS,
+            "Has no responder for `+NXT` to a consumer with `ack_policy: none`.",
+            "Serves it as a pull.",
+            "The node of the client does not know the ack policy."),
+    REMOVED_FILTER(
+            Area.CONSUMERS,
+            "Does not notice new messages after an update has removed the filter of a consumer. With `interest`, it drops them.",
+            "Stores and delivers them.",
+            "Acknowledged publishes would be lost."),
+    CHANGED_FILTER(
+            Area.CONSUMERS,
+            "Applies a new filter at the next pull or publish, from where its last search for a message has ended.",
+            "Applies it at once, from the last delivered message on. So it may deliver earlier messages.",
+            "The result does not depend on when clients have pulled."),
+    RESET_OF_MISSING_CONSUMER(
+            Area.CONSUMERS,
+            "Does not answer the reset of a consumer that does not exist.",
+            "Answers with the error 10014 or 10059.",
+            "A timeout does not name the mistake."),
     CONSUMER_EXTENSIONS(
             Area.CONSUMERS,
             "Stores metadata that begins with `stanchion.`, and ignores it.",
             "Reads [order per key](order-per-key.md) and [dead letters](jetstream-dead-letters.md) from it.",
             "Unchanged client libraries can use these features."),
 
+    TERMINATED_ADVISORY(
+            Area.ADVISORIES,
+            "Sends `MSG_TERMINATED` for each `+TERM`, and for some of the unacknowledged messages that a purge or a rollup removes. For a removed message, `deliveries` can be one too low.",
+            "Sends none for a message that is already acknowledged, and none for a purge. Sends one for each such message of a rollup.",
+            "Nodes repeat acks after a leader change, and a message ends only once."),
+    PAUSE_ADVISORY(
+            Area.ADVISORIES,
+            "Repeats the advisory `PAUSE` when a paused consumer is updated.",
+            "Sends it when the pause changes.",
+            "An update does not change the pause."),
+    UNPINNED_ADVISORY(
+            Area.ADVISORIES,
+            "Keeps the pin, and sends no advisory, when an update removes the policy `pinned_client`.",
+            "Ends the pin, and sends `UNPINNED`.",
+            "The consumer no longer has that policy."),
+    REMOVED_SAMPLING(
+            Area.ADVISORIES,
+            "Continues to sample acks after an update has removed `sample_freq`.",
+            "Stops.",
+            "The reported configuration is in force."),
     ACK_SAMPLES(
             Area.ADVISORIES,
             "Samples acks at random.",
-            "Samples them evenly. `ack_time` is accurate to 10 ms.",
+            "Samples them evenly. `ack_time` is accurate to 10 ms, and `consumer_seq` is that of the first delivery.",
             "The leader keeps one time for messages that it delivers together."),
 
     MQTT_STREAMS(

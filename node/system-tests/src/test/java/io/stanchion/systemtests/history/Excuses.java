@@ -1,0 +1,251 @@
+package io.stanchion.systemtests.history;
+
+import io.stanchion.testkit.Difference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/** Recognizes the intended differences. Each rule is as narrow as the observations allow, because it could hide a bug. */
+final class Excuses {
+    private static final String PURGE = "PURGE|Nats-Rollup|Nats-Schedule";
+    private static final String NO_MESSAGE = "error 100(43|57) .*(found|EOF)";
+    private static final String INVALID = "TTL: (0|soon)|Incr: x|Rollup: other";
+    private static final String DUE = "(-NAK|expire [A-C])";
+
+    /** @param names a pattern for the names of the values that may differ */
+    private record Rule(Difference difference, String names, Predicate<Mismatch> condition) {}
+
+    /** Only a reported value differs, so the history continues. */
+    private static final List<Rule> OF_VALUES = List.of(
+            new Rule(
+                    Difference.REPLY_FIELDS,
+                    "consumer/./config/metadata/_nats.(ver|level)|reply/0/Nats-Stream-Identity",
+                    it -> it.expected().equals(Mismatch.ABSENT)),
+            new Rule(
+                    Difference.REPLY_FIELDS, "(stream|reply/0)/(limit|streams)", it -> it.has("0|null", "100000|\\[]")),
+            new Rule(
+                    Difference.REPLY_FIELDS,
+                    "reply/0/\\w+",
+                    it -> it.ours().containsKey("reply/0/error") && it.has("\\[]|false|0001-.*", Mismatch.ABSENT)),
+            new Rule(
+                    Difference.ERROR_TEXTS,
+                    "reply/0",
+                    it -> it.has("error 10069.*,.*", "error 10069.*,.*") || it.has(".*start start.*", "error 10094.*")),
+            new Rule(
+                    Difference.LAST_ACK_TIME,
+                    ".*/ack_floor/last_active",
+                    it -> it.follows("\nack " + it.consumer()) || it.actual().equals(Mismatch.ABSENT)),
+            new Rule(
+                    Difference.POSITION_OVER_GAPS,
+                    ".*/ack_floor/\\w+_seq",
+                    it -> it.setting("ack_policy").equals("all") && !it.isLower()),
+            new Rule(
+                    Difference.ACK_SAMPLES,
+                    "advisory/CONSUMER.ACK/.*/(consumer_seq|deliveries)",
+                    it -> it.follows(DUE)),
+            new Rule(
+                    Difference.TERMINATED_ADVISORY,
+                    "advisory/CONSUMER.MSG_TERMINATED/.*/deliveries",
+                    it -> !it.isAt("^ack") && !it.isLower()),
+            new Rule(
+                    Difference.UNPINNED_ADVISORY,
+                    "advisory/CONSUMER.UNPINNED/.*\\d",
+                    it -> it.isAt("^(create|update)") && it.has(Mismatch.ABSENT, "ok")),
+            new Rule(
+                    Difference.MULTI_LAST_BEYOND_END,
+                    "reply/\\d",
+                    it -> it.isAt("up_to_seq")
+                            && "404 No Results".equals(it.reference().get("reply/0"))
+                            && !it.isStored(it.step().fields().path("up_to_seq").asLong())),
+            new Rule(Difference.DELETE_OF_MISSING_MESSAGE, "reply/0", it -> it.has(NO_MESSAGE, NO_MESSAGE)),
+            new Rule(
+                    Difference.ERROR_PRECEDENCE,
+                    "reply/0",
+                    it -> it.has("503", "408 .*")
+                            || it.has(".*storage type can not be updated", ".*can not be updated")
+                            || it.has("error 100(59|84).*", "error.*")
+                            || it.has("error.*", "error (10149|10026).*")),
+            new Rule(
+                    Difference.PAUSE_ADVISORY,
+                    "advisory/CONSUMER.PAUSE/.*\\d",
+                    it -> it.isAt("^(create|update|expire)")
+                            && it.has("ok", Mismatch.ABSENT)
+                            && it.before().containsKey("consumer/" + it.consumer() + "/paused")),
+            new Rule(
+                    Difference.EMPTY_STREAM,
+                    ".*/state/(deleted|num_deleted|first_seq)",
+                    it -> it.ours().getOrDefault("stream/state/last_seq", "").equals("0")),
+            new Rule(
+                    Difference.RESET_OF_MISSING_CONSUMER,
+                    "reply/0",
+                    it -> it.isAt("RESET") && it.has(Mismatch.ABSENT, "error.* not found")),
+            new Rule(
+                    Difference.REMOVED_SAMPLING,
+                    "advisory/CONSUMER.ACK/.*\\d",
+                    it -> it.has("ok", Mismatch.ABSENT)
+                            && it.setting("sample_freq").isEmpty()),
+            new Rule(
+                    Difference.POSITION_OVER_GAPS,
+                    ".*/(delivered|ack_floor)/stream_seq|reply/0/reset_seq",
+                    Excuses::differsByGap),
+            new Rule(
+                    Difference.POSITION_OVER_GAPS,
+                    ".*/ack_floor/\\w+_seq",
+                    it -> it.follows(PURGE + "|max_deliver':\\d")),
+            new Rule(
+                    Difference.ERROR_PRECEDENCE,
+                    "reply/0",
+                    it -> it.isAt("^publish.*\\|")
+                            && it.has("error.*", "error.*")
+                            && (it.step().headers().size() > 1
+                                    || it.isAt(INVALID)
+                                    || it.follows("max_msg_size|sealed|counter|'new'"))),
+            new Rule(
+                    Difference.DUPLICATE_BEFORE_EXPECTATIONS,
+                    "reply/0",
+                    it -> it.has("error 10071.*", "ok") && it.ours().containsKey("reply/0/duplicate")),
+            new Rule(
+                    Difference.TERMINATED_ADVISORY,
+                    "advisory/CONSUMER.MSG_TERMINATED/.*\\d",
+                    it -> it.isAt(PURGE)
+                            || (it.isAt("\\+TERM")
+                                    && it.has("ok", Mismatch.ABSENT)
+                                    && it.change("num_ack_pending") == 0)));
+
+    /** The servers are in different states now, so the history ends. */
+    private static final List<Rule> OF_STATES = List.of(
+            new Rule(
+                    Difference.PURGE_BEYOND_END,
+                    "stream/state/last_seq",
+                    it -> it.isAt("PURGE.*'seq'") && it.isLower()),
+            new Rule(
+                    Difference.INVALID_HEADER,
+                    "reply/0",
+                    it -> it.isAt(INVALID) && it.has("ok", "error 101(11|65|66).*")),
+            new Rule(
+                    Difference.ROLLUP_AT_LIMIT,
+                    "stream/state/messages",
+                    it -> it.isAt("Rollup|Schedule")
+                            && !it.isLower()
+                            && it.follows(" S [^\n]*max_(msgs|bytes)':[1-9]")),
+            new Rule(
+                    Difference.INTEREST_CLEANUP,
+                    "stream/state/messages",
+                    it -> it.isLower()
+                            && it.isAt("'interest'|RESET")
+                            && "interest".equals(it.ours().get("stream/config/retention"))),
+            new Rule(
+                    Difference.INTEREST_CLEANUP,
+                    "stream/state/messages",
+                    it -> it.isLower() && it.isAt("^publish") && it.follows("'interest'") && isBeforeAStart(it)),
+            new Rule(
+                    Difference.LONGER_DUPLICATE_WINDOW,
+                    "reply/0(/duplicate)?",
+                    it -> it.ours().containsKey("reply/0/duplicate") && it.follows("expire S")),
+            new Rule(
+                    Difference.REMOVAL_WITH_ACK_ALL,
+                    "consumer/./num_ack_pending",
+                    it -> it.setting("ack_policy").equals("all") && !it.isLower() && !it.isAt("^(ack|pull)")),
+            new Rule(
+                    Difference.NEXT_WITHOUT_ACKS,
+                    "delivery/.*\\d",
+                    it -> it.has("503", ".*") && it.setting("ack_policy").equals("none")),
+            new Rule(
+                    Difference.UNPINNED_ADVISORY,
+                    "consumer/.*/pinned_client_id|delivery/.*\\d",
+                    it -> it.follows("pinned_client.*pull")
+                            && it.isAt("^(create|update) [A-C]")
+                            && it.hasChanged("config/priority_policy")),
+            new Rule(
+                    Difference.IMPLIED_SETTINGS,
+                    "reply/0",
+                    it -> (it.has("ok", ".*counter stream cannot use message TTLs") && it.isAt("marker"))
+                            || (it.has(".*scheduling cannot use discard new", ".*") && it.follows("sealed"))),
+            new Rule(
+                    Difference.NO_WAIT_AT_LIMIT,
+                    "delivery/.*\\d",
+                    it -> it.has(Mismatch.ABSENT, "404 .*")
+                            && it.counter("num_pending") == 0
+                            && !it.setting("max_ack_pending").matches("|-1")
+                            && it.counter("num_ack_pending") - Math.min(0, it.change("num_ack_pending"))
+                                    >= Mismatch.number(it.setting("max_ack_pending"))),
+            new Rule(
+                    Difference.CHANGED_FILTER,
+                    "consumer/./(num_pending|delivered/consumer_seq)",
+                    it -> !it.isLower() && it.isAt("filter_subject") && it.hasChangedFilter()),
+            new Rule(
+                    Difference.PURGE_AND_REDELIVERY,
+                    "consumer/./num_(ack_pending|redelivered)",
+                    it -> !it.isLower() && it.isAt(PURGE) && (it.hasChangedFilter() || it.follows("max_deliver':\\d"))),
+            new Rule(
+                    Difference.REMOVED_WHILE_PENDING,
+                    "consumer/./num_ack_pending",
+                    it -> it.isLower() && it.hasChangedFilter()),
+            new Rule(
+                    Difference.REPLACEMENT_AT_MAX_BYTES,
+                    "reply/0",
+                    it -> it.has(".*maximum bytes exceeded", "ok") && it.follows("per_subject':[1-9]")),
+            new Rule(
+                    Difference.LAST_DELIVERY,
+                    "advisory/CONSUMER.MAX_DELIVERIES/.*\\d",
+                    it -> it.has(Mismatch.ABSENT, "ok") && it.isAt(DUE + "|max_deliver")),
+            new Rule(
+                    Difference.REMOVED_WHILE_PENDING,
+                    "consumer/./num_(pending|ack_pending|redelivered)",
+                    it -> it.isLower() && it.isAt(PURGE)),
+            new Rule(
+                    Difference.REDELIVERY_ORDER,
+                    "delivery/.*\\d",
+                    it -> isRedelivery(it, it.reference()) && isRedelivery(it, it.ours()) && it.isLower()),
+            new Rule(
+                    Difference.PURGE_AND_REDELIVERY,
+                    "delivery/.*\\d",
+                    it -> isRedelivery(it, it.ours()) && it.follows(DUE + ".*(" + PURGE + ")")),
+            new Rule(
+                    Difference.LATE_PROGRESS,
+                    "delivery/.*\\d",
+                    it -> isRedelivery(it, it.reference()) && it.follows(DUE + ".*\\+WPI")));
+
+    private Excuses() {}
+
+    static Optional<Difference> ofValue(Mismatch mismatch) {
+        return find(OF_VALUES, List.of(mismatch));
+    }
+
+    /** One of the mismatches is the cause, and the others are its effects. */
+    static Optional<Difference> ofStates(List<Mismatch> mismatches) {
+        return find(OF_STATES, mismatches);
+    }
+
+    private static Optional<Difference> find(List<Rule> rules, List<Mismatch> mismatches) {
+        return rules.stream()
+                .filter(rule ->
+                        mismatches.stream().anyMatch(it -> it.name().matches(rule.names) && rule.condition.test(it)))
+                .map(Rule::difference)
+                .findFirst();
+    }
+
+    private static boolean isRedelivery(Mismatch it, Map<String, String> values) {
+        return Mismatch.number(values.get(it.name() + "/deliveries")) > 1;
+    }
+
+    /** Whether the messages between two positions are removed, or may be excluded by a filter. */
+    private static boolean differsByGap(Mismatch it) {
+        long offset = it.name().endsWith("reset_seq") ? 1 : 0;
+        long expected = Mismatch.number(it.expected()) - offset;
+        long actual = Mismatch.number(it.actual()) - offset;
+        return it.follows("(create|update) " + it.consumer() + " [^\n]*filter_subject")
+                || LongStream.rangeClosed(Math.min(expected, actual) + 1, Math.max(expected, actual))
+                        .noneMatch(it::isStored);
+    }
+
+    /** Whether a consumer is positioned beyond the message that was just published. */
+    private static boolean isBeforeAStart(Mismatch it) {
+        long published = Mismatch.number(it.reference().get("stream/state/last_seq"));
+        return it.before().entrySet().stream()
+                .anyMatch(value -> value.getKey().matches("consumer/./delivered/stream_seq")
+                        && Mismatch.number(value.getValue()) >= published);
+    }
+}
