@@ -61,6 +61,9 @@ record StreamDryRun(DryRun.Cluster cluster) {
         if (limits.getMaxAgeMillis() > 0) {
             text.add(LimitsDryRun.ofAge(limits.getMaxAgeMillis()));
         }
+        if (stream.getDiscardsNew() && (limits.getMaxMsgs() > 0 || limits.getMaxBytes() > 0)) {
+            return text + " Its discard policy is new, so limits of count and size only refuse further messages.";
+        }
         if (limits.getMaxMsgs() > 0) {
             text.add(LimitsDryRun.ofMessages(Math.max(0, stream.getMessages() - limits.getMaxMsgs())));
         }
