@@ -511,6 +511,11 @@ public enum Difference {
             "Applies a new filter at the next pull or publish, from where its last search for a message has ended.",
             "Applies it at once, from the last delivered message on. So it may deliver earlier messages.",
             "The result does not depend on when clients have pulled."),
+    CHANGED_PRIORITY_POLICY(
+            Area.CONSUMERS,
+            "Keeps the pin and the order of the waiting pulls when an update changes `priority_policy`.",
+            "Applies the new policy to all pulls.",
+            "A pin without its policy would block the other clients."),
     RESET_OF_MISSING_CONSUMER(
             Area.CONSUMERS,
             "Does not answer the reset of a consumer that does not exist.",

@@ -158,6 +158,7 @@ final class Excuses {
                     it -> it.follows("pinned_client.*pull")
                             && it.isAt("^(create|update) [A-C]")
                             && it.hasChanged("config/priority_policy")),
+            new Rule(Difference.CHANGED_PRIORITY_POLICY, "delivery/.*\\d", Excuses::hasPulledUnderAnotherPolicy),
             new Rule(
                     Difference.IMPLIED_SETTINGS,
                     "reply/0",
@@ -247,5 +248,13 @@ final class Excuses {
         return it.before().entrySet().stream()
                 .anyMatch(value -> value.getKey().matches("consumer/./delivered/stream_seq")
                         && Mismatch.number(value.getValue()) >= published);
+    }
+
+    private static boolean hasPulledUnderAnotherPolicy(Mismatch it) {
+        String policy = it.setting("priority_policy");
+        String configured = "(create|update) " + it.consumer() + " [^\n]*";
+        String pulled = "pull " + it.consumer();
+        return (!policy.equals("pinned_client") && it.follows(configured + "pinned_client.*" + pulled))
+                || (policy.equals("prioritized") && it.follows(pulled + ".*" + configured + policy));
     }
 }
