@@ -132,7 +132,6 @@ public enum JetStreamError {
     MIRROR_FAILED(10029, 0, 500, "{}"),
     MIRROR_MESSAGE_SIZE_TOO_SMALL(10030, 0, 400, "stream mirror must have max message size >= source"),
     MIRROR_WITH_SOURCES(10031, 0, 400, "stream mirrors can not also contain other sources"),
-    MIRROR_WITH_TWO_STARTS(10032, 0, 400, "stream mirrors can not have both start seq and start time configured"),
     MIRROR_WITH_SUBJECTS(10034, 0, 400, "stream mirrors can not contain subjects"),
     SOURCE_MESSAGE_SIZE_TOO_SMALL(10046, 0, 400, "stream source must have max message size >= target"),
     MIRROR_NOT_UPDATABLE(10055, 0, 400, "stream mirror configuration can not be updated"),
@@ -247,7 +246,6 @@ public enum JetStreamError {
     EPHEMERAL_WITH_DURABLE_NAME(
             10020, 0, 400, "consumer expected to be ephemeral but a durable name was set in request"),
     TOO_MANY_CONSUMERS(10026, 0, 400, "maximum consumers limit reached"),
-    CONSUMER_CONFIG_REQUIRED(10078, 0, 400, "consumer config required"),
     DELIVER_SUBJECT_HAS_WILDCARDS(10079, 0, 400, "consumer deliver subject has wildcards"),
     PUSH_WITH_MAX_WAITING(10080, 0, 400, "consumer in push mode can not set max waiting"),
     DELIVER_SUBJECT_CYCLE(10081, 0, 400, "consumer deliver subject forms a cycle"),

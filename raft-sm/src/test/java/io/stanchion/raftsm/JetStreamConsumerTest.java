@@ -267,7 +267,7 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldGiveAnUnlimitedConsumerTheLimitOfPendingMessages() {
+    void shouldKeepAConsumerUnlimitedUnderALimitOfPendingMessages() {
         leader.apply(StreamLog.command(StreamCommand.newBuilder()
                 .setCreate(StreamLog.streamConfig()
                         .setConsumerLimits(ConsumerLimits.newBuilder().setMaxAckPending(1)))));
@@ -276,8 +276,8 @@ final class JetStreamConsumerTest extends JetStreamConsumerFixture {
 
         pull("i", batch(2));
 
-        assertThat(after(0)).containsExactly("i 1 x1 #1 +1");
-        assertThat(leader.info("C").getConfig().getMaxAckPending()).isOne();
+        assertThat(after(0)).containsExactly("i 1 x1 #1 +1", "i 2 x1 #2 +0");
+        assertThat(leader.info("C").getConfig().getMaxAckPending()).isEqualTo(-1);
     }
 
     @Test

@@ -272,8 +272,8 @@ public enum Difference {
     UNKNOWN_FIELDS(
             Area.JETSTREAM,
             "Refuses a request with an unknown field, unless it has `strict: false`.",
-            "Ignores the field. `strict: true` only causes a warning.",
-            "Clients that were written for earlier versions keep working."),
+            "Refuses only such a purge, and otherwise ignores the field. `strict: true` only causes a warning.",
+            "Clients that were written for earlier versions keep working. A misspelled filter must not purge everything."),
     ERROR_PRECEDENCE(
             Area.JETSTREAM,
             "Reports the first fault of a request with several faults, in the order of its checks.",
@@ -296,8 +296,8 @@ public enum Difference {
             "The counters are not replicated."),
     RESERVED_SUBJECTS(
             Area.JETSTREAM,
-            "Lets a stream capture inboxes and the requests of an auth callout, and lets clients set `Nats-Stream-Source`.",
-            "Keeps [some subjects and that header](jetstream.md#permissions) from all users.",
+            "Lets a stream capture inboxes and the requests of an auth callout, and a consumer deliver to `$SYS.>`.",
+            "Keeps [these subjects](jetstream.md#permissions) from all users.",
             "A stream must not read the replies of other users, or send requests in the name of the server."),
 
     SECURE_DELETE(
@@ -386,6 +386,12 @@ public enum Difference {
             "Has counters of any size.",
             "Allows [128 digits, and about 200 sources](jetstream.md#counters) of one counter.",
             "Every node does the arithmetic on its apply thread."),
+    INEFFECTIVE_CONFIGURATIONS(
+            Area.STREAMS,
+            "Accepts a source with an invalid filter, `external` without `api`, a function inside a token of a transform, and counters"
+                    + " with delete markers.",
+            "Refuses them.",
+            "They copy nothing, store the text of the function, or cannot be updated."),
     SCHEDULE_LOCAL_ZONE(
             Area.STREAMS,
             "Accepts the time zone `Local` in a schedule.",
@@ -423,17 +429,34 @@ public enum Difference {
             "Stores a republished message in another stream however often it was republished, also in a loop.",
             "Stores it only if it was republished at most 8 times, and logs the drop.",
             "A loop would fill the log."),
+    SOURCE_CYCLES(
+            Area.COPIES,
+            "Accepts a cycle of sources if the filters do not overlap with the subjects of the streams, and a stream that is its own"
+                    + " source in that way.",
+            "Accepts a cycle of several streams if no message can pass the same filter twice.",
+            "A stream can hold other subjects than its own, and those would be copied without end."),
+    REPUBLISH_WITHOUT_DESTINATION(
+            Area.COPIES,
+            "Ignores `republish` without `dest` until the first update, and then sets `>` without checking for a cycle.",
+            "Republishes under the stored subject if the stream has no subjects of its own, and otherwise nothing.",
+            "An update that changes nothing must not start a loop."),
+    PUSH_WITHOUT_ACKS_UNDER_LIMIT(
+            Area.CONSUMERS,
+            "Refuses every push consumer without acks if the stream has `max_ack_pending` in `consumer_limits`.",
+            "Accepts it.",
+            "Ordered consumers and watchers could not read such a stream."),
+    DURABLE_STAYS_DURABLE(
+            Area.CONSUMERS,
+            "Makes a durable an ephemeral when an update leaves out `durable_name`, also through `CONSUMER.CREATE.<stream>`. Keeps the"
+                    + " default `inactive_threshold` when an update adds that name.",
+            "Keeps the durable name, and drops that threshold. Refuses to update a durable that the subject does not name.",
+            "A durable must not be deleted when it is idle. Permissions name consumers in the subject."),
 
     DELIVERY_TO_ABSENT_CLIENT(
             Area.CONSUMERS,
             "Serves the pull of a client that has left while any wildcard subscription matches its inbox. Pushes through a service import that has no subscriber, and for a second to a client that has left another cluster.",
             "Keeps the messages for the next client once it knows that the client has left.",
             "Such a delivery waits for `ack_wait`, and counts for `max_deliver`."),
-    UNLIMITED_ACK_PENDING(
-            Area.CONSUMERS,
-            "Accepts `max_ack_pending: -1` in spite of a limit of the server, the account or the stream.",
-            "Lowers it to the limit, and refuses it with `pedantic`.",
-            "The limit would have no effect."),
     ACKS_THROUGH_WILDCARD_IMPORT(
             Area.CONSUMERS,
             "Passes the acks of an exporter to the consumers of an account that imports the stream `>`.",
@@ -668,9 +691,9 @@ public enum Difference {
 
     TRACE_ONLY_WITHOUT_DESTINATION(
             Area.TRACING,
-            "Delivers a message with `Nats-Trace-Only` that has no trace destination.",
+            "Delivers a message with `Nats-Trace-Only` whose `Nats-Trace-Dest` is malformed or disabled.",
             "Does not deliver it.",
-            "The publisher has asked for no delivery."),
+            "A mistake in the destination must not turn a probe into a real message."),
     TRACE_OF_STREAMS(
             Area.TRACING,
             "Traces a message on the leader of its stream, with all checks, and lists the JetStream API as a receiver.",

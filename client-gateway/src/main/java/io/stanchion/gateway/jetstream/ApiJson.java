@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,7 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Reads and writes the records of the API. Names are in snake case. Unknown fields are ignored, and absent strings, lists and maps are
+ * Reads and writes the records of the API. Names are in snake case, and are read in any case, as Go reads them.
+ * Unknown fields are ignored, and absent strings, lists and maps are
  * empty. A component with a zero or empty value is written only if it is marked with {@link JsonInclude}. Thread-safe.
  *
  * <p>The first use builds a mapper, which takes some tenths of a second. So event loops use {@link JsonFieldTypeValidator} instead.
@@ -36,9 +38,10 @@ public final class ApiJson {
                     JsonInclude.Value.construct(JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
             .withConfigOverride(String.class, type -> type.setSetterInfo(EMPTY_IF_NULL))
             .withConfigOverride(List.class, type -> type.setSetterInfo(EMPTY_IF_NULL))
-            .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY_IF_NULL))
+            .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY_IF_NULL.withContentNulls(Nulls.AS_EMPTY)))
             .build();
 
     private ApiJson() {}

@@ -32,17 +32,12 @@ final class ConsumerApi {
     static void put(ApiCall call) throws ApiException {
         PutRequest request = ApiJson.read(call.body(), PutRequest.class);
         refuseIf(!request.streamName.equals(call.stream()), JetStreamError.STREAM_NAME_MISMATCH);
-        // Otherwise the permission to create ephemeral consumers would be enough to change any durable.
-        refuseIf(call.consumer().isEmpty() && request.action.equals("update"), JetStreamError.CONSUMER_DOES_NOT_EXIST);
-        if (request.config == null) {
-            throw new ApiException(JetStreamError.CONSUMER_CONFIG_REQUIRED);
-        }
         JetStreamContext service = call.context().service();
-        if (request.pedantic) {
+        if (request.pedantic && request.config != null) {
             PedanticRules.checkConsumer(request.config, service.settings().get());
         }
         ConsumerConfig config = ConsumerConfigValidator.complete(
-                withSubjectNames(call, request.config.toProto()),
+                withSubjectNames(call, request.config == null ? ConsumerConfig.newBuilder() : request.config.toProto()),
                 service.settings().get());
         // Without a name in the subject, the body can have one.
         refuseIf(
@@ -61,6 +56,8 @@ final class ConsumerApi {
                         .setAction(actionOf(request.action))
                         .setStreamIdentity(StreamSources.isForCopy(config) ? call.streamIdentity() : "")
                         .setPedantic(request.pedantic)
+                        .setOnlyEphemeral(call.consumer().isEmpty())
+                        .setClustered(service.cluster().get().getReplicasCount() > 0)
                         .setRequester(recipient.toRequester())
                         .setSource(call.source())
                         .setRestrictedUser(call.restrictedUser(config.getName())));
@@ -101,11 +98,6 @@ final class ConsumerApi {
                 call.endpoint() == ApiEndpoint.DURABLE_CREATE && durable.isEmpty(),
                 JetStreamError.DURABLE_NAME_NOT_SET);
         refuseIf(!durable.isEmpty() && !durable.equals(call.consumer()), JetStreamError.DURABLE_NAME_MISMATCH);
-        refuseIf(
-                call.endpoint() == ApiEndpoint.DURABLE_CREATE
-                        && !config.getName().isEmpty()
-                        && !config.getName().equals(durable),
-                JetStreamError.DURABLE_AND_NAME_DIFFER);
         if (!call.filter().isEmpty()) {
             refuseIf(config.getFilterSubjectsCount() > 0, JetStreamError.MULTIPLE_FILTERS_IN_SUBJECT);
             refuseIf(!call.filter().equals(config.getFilterSubject()), JetStreamError.FILTER_MISMATCH);

@@ -58,7 +58,10 @@ record ConsumerConfigJson(
                 .setName(name)
                 .setDescription(description)
                 .setDeliverPolicy(ConfigFieldConverter.constant(
-                        "deliver_policy", deliverPolicy, ConsumerConfig.DeliverPolicy.values(), DELIVER))
+                        "deliver_policy",
+                        deliverPolicy.equals("undefined") ? "all" : deliverPolicy,
+                        ConsumerConfig.DeliverPolicy.values(),
+                        DELIVER))
                 .setOptStartSeq(ConfigFieldConverter.unsigned("opt_start_seq", optStartSeq))
                 .setAckPolicy(
                         ConfigFieldConverter.constant("ack_policy", ackPolicy, ConsumerConfig.AckPolicy.values(), ACK))

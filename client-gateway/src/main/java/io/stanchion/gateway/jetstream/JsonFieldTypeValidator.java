@@ -5,14 +5,19 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** Checks the types of the fields of a small JSON request. It needs no mapper, so an event loop may use it. Immutable. */
@@ -70,8 +75,10 @@ final class JsonFieldTypeValidator {
         try (JsonParser parser = Json.FACTORY.createParser(new String(json, StandardCharsets.UTF_8))) {
             ApiException.refuseIf(
                     parser.nextToken() != JsonToken.START_OBJECT, JetStreamError.INVALID_JSON, "expected an object");
-            JsonNode fields = Json.readObject(parser);
-            for (JsonNode value : fields) {
+            ObjectNode fields = JsonNodeFactory.instance.objectNode();
+            for (Map.Entry<String, JsonNode> field : Json.readObject(parser).properties()) {
+                JsonNode value = field.getValue();
+                fields.set(field.getKey().toLowerCase(Locale.ROOT), value); // Go reads names in any case
                 if (value.isTextual()) {
                     requireUnicode(value.textValue());
                 }
@@ -100,6 +107,16 @@ final class JsonFieldTypeValidator {
                 e instanceof JsonEOFException
                         ? TRUNCATED
                         : String.valueOf(reason).replaceAll("\\p{Cntrl}", " "));
+    }
+
+    /** For a request that would delete too much if a misspelled field were ignored. */
+    void requireOnly(String... names) throws ApiException {
+        for (Map.Entry<String, JsonNode> field : fields.properties()) {
+            ApiException.refuseIf(
+                    !List.of(names).contains(field.getKey()),
+                    JetStreamError.INVALID_JSON,
+                    "json: unknown field " + GoQuote.quote(field.getKey()));
+        }
     }
 
     /** Returns 0 if the field is absent. A number beyond 64 bits counts as the largest one. */

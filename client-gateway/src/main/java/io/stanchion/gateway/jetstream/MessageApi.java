@@ -49,6 +49,7 @@ final class MessageApi {
 
     static void purge(ApiCall call) throws ApiException {
         JsonFieldTypeValidator options = call.options();
+        options.requireOnly("filter", "seq", "keep");
         PurgeProto.Builder purge = PurgeProto.newBuilder()
                 .setFilter(JetStreamFieldRules.filterOf(options, "filter"))
                 .setSequence(options.unsigned("seq"))

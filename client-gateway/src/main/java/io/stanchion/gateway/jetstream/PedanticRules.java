@@ -42,6 +42,9 @@ final class PedanticRules {
         }
         StreamConfigJson.RepublishJson republish = config.republish();
         refuseIf(republish != null && republish.src().isEmpty(), "republish source can not be empty");
+        refuseIf(
+                StreamConfigValidator.republishesTransformed(StreamConfigJson.read(request)),
+                "implicit republish based on subject transform");
     }
 
     private static boolean shortensWindow(long limitNanos) {

@@ -12,6 +12,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamSource;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Validates {@code external} and {@code consumer} of a mirror or a source. The leader sends requests to the subjects that they name. */
 final class RemoteSourceValidator {
@@ -19,6 +20,10 @@ final class RemoteSourceValidator {
     private static final int SUBJECT_BYTES_MAX = 256;
 
     private static final int SUBJECT_TOKENS_MAX = 16;
+
+    /** Requests under these prefixes would reach the API of this account. An import may use any other prefix under {@code $JS.API}. */
+    private static final Pattern OWN_API =
+            Pattern.compile("\\$JS\\.API(\\.(STREAM|CONSUMER|DIRECT)(\\..*)?)?", Pattern.DOTALL);
 
     private RemoteSourceValidator() {}
 
@@ -52,8 +57,7 @@ final class RemoteSourceValidator {
                 GoQuote.quote(deliver));
         String prefix = "stream external api prefix " + GoQuote.quote(api);
         refuseIf(!isLiteral(api), JetStreamError.INVALID_CONFIG, prefix + " must be a valid subject without wildcards");
-        refuseIf(
-                (api + ".").startsWith(ApiDispatcher.PREFIX), JetStreamError.EXTERNAL_API_OVERLAPS, GoQuote.quote(api));
+        refuseIf(OWN_API.matcher(api).matches(), JetStreamError.EXTERNAL_API_OVERLAPS, GoQuote.quote(api));
         refuseIf(
                 SubjectAuthorizer.isInternal(Subject.of(api + ".")),
                 JetStreamError.INVALID_CONFIG,

@@ -53,7 +53,8 @@ public final class RepublishSender {
         Subject stored = Subject.ofBytes(message.getSubject().toByteArray());
         Subject subject = transform.apply(stored);
         Router router = context.router();
-        if (!transform.matches(stored)
+        if (!StreamSourceValidator.republishes(config)
+                || !transform.matches(stored)
                 || !SubjectAuthorizer.isDeliverable(subject)
                 || router.streaming().isRequest(subject)
                 || !router.hasInterest(subject)) {

@@ -81,7 +81,7 @@ record StreamConfigJson(
 
         Republish toProto() {
             return Republish.newBuilder()
-                    .setSrc(src)
+                    .setSrc(src.isEmpty() ? ">" : src)
                     .setDest(dest)
                     .setHeadersOnly(headersOnly)
                     .build();
@@ -189,7 +189,7 @@ record StreamConfigJson(
 
     private StreamConfig.Builder withObjects(StreamConfig.Builder config) throws ApiException {
         config.addAllSubjects(subjects).addAllMetadata(ConfigFieldConverter.entries(metadata));
-        if (placement != null) {
+        if (placement != null && !placement.toProto().equals(Placement.getDefaultInstance())) {
             config.setPlacement(placement.toProto());
         }
         if (mirror != null) {

@@ -105,9 +105,21 @@ final class StreamConfigValidator {
         checkPolicies(config);
         StreamTimerRules.complete(config);
         completeSubjects(config);
+        if (republishesTransformed(config)) {
+            String stored = config.getSubjectTransform().getDest();
+            config.getRepublishBuilder().setSrc(stored).setDest(stored);
+        }
         StreamSourceValidator.check(config.build(), user);
         checkReplicas(config.getNumReplicas());
         return config.build();
+    }
+
+    /** If the only subject of a stream is transformed, a republish from {@code >} to {@code >} stands for the transformed subjects. */
+    static boolean republishesTransformed(StreamConfig.Builder config) {
+        return config.getRepublish().getSrc().equals(">")
+                && config.getRepublish().getDest().equals(">")
+                && config.getSubjectsList()
+                        .equals(List.of(config.getSubjectTransform().getSrc()));
     }
 
     private void checkReplicas(int replicas) throws ApiException {

@@ -46,13 +46,9 @@ final class StreamSourceValidator {
     /** @param config with its default subjects */
     static void check(StreamConfig config, Permissions user) throws ApiException {
         if (config.hasMirror()) {
-            StreamSource mirror = config.getMirror();
             refuseIf(config.getFirstSeq() > 0, JetStreamError.MIRROR_WITH_FIRST_SEQUENCE);
             refuseIf(config.getSubjectsCount() > 0, JetStreamError.MIRROR_WITH_SUBJECTS);
             refuseIf(config.getSourcesCount() > 0, JetStreamError.MIRROR_WITH_SOURCES);
-            refuseIf(
-                    mirror.getOptStartSeq() > 0 && mirror.hasOptStartTimeNanos(),
-                    JetStreamError.MIRROR_WITH_TWO_STARTS);
         }
         List<StreamSource> sources = StreamSources.of(config);
         refuseIf(
@@ -75,7 +71,7 @@ final class StreamSourceValidator {
                 transform.getDest(),
                 JetStreamError.TRANSFORM_SOURCE_INVALID,
                 JetStreamError.TRANSFORM_INVALID);
-        if (config.hasRepublish()) {
+        if (republishes(config)) {
             checkRepublish(config, user);
         }
     }
@@ -155,6 +151,11 @@ final class StreamSourceValidator {
         return transform;
     }
 
+    /** Without a destination, a message keeps its subject. A stream with subjects would store it again, so it republishes nothing. */
+    static boolean republishes(StreamConfig config) {
+        return config.hasRepublish() && (!config.getRepublish().getDest().isEmpty() || config.getSubjectsCount() == 0);
+    }
+
     private static void checkRepublish(StreamConfig config, Permissions user) throws ApiException {
         Republish republish = config.getRepublish();
         Subject target = checkTransform(
@@ -164,8 +165,9 @@ final class StreamSourceValidator {
                         JetStreamError.INVALID_CONFIG)
                 .target();
         String text = target.toString();
+        // A function counts as a literal token here. If its results do form a loop, the limit of hops ends it.
         refuseIf(
-                config.getSubjectsList().stream().anyMatch(subject -> Wildcards.overlap(subject, text)),
+                config.getSubjectsList().stream().anyMatch(subject -> Wildcards.overlap(subject, republish.getDest())),
                 JetStreamError.INVALID_CONFIG,
                 "stream configuration for republish destination forms a cycle");
         refuseIf(

@@ -135,11 +135,10 @@ class MessageTracingTest {
     @ValueSource(
             strings = {
                 TRACED + ONLY,
-                ONLY,
                 "Nats-Trace-Dest: a b\r\n" + ONLY,
                 "Nats-Trace-Dest: trace disabled\r\n" + ONLY,
                 TRACED + "Nats-Trace-Only: no\r\nNats-Trace-Only:\t ON \r\n",
-                "X: y\n\r\n" + ONLY
+                "X: y\n\r\n" + TRACED + ONLY
             })
     void shouldGiveNoClientOrServiceWhatIsOnlyTraced(String headers) {
         client.write("SUB a 1\r\n");
@@ -147,6 +146,13 @@ class MessageTracingTest {
 
         assertThat(publish(headers)).isEmpty();
         assertThat(served).isEmpty();
+    }
+
+    @Test
+    void shouldDeliverAMessageWithoutADestinationInSpiteOfTraceOnly() {
+        client.write("SUB a 1\r\n");
+
+        assertThat(publish(ONLY)).contains("data");
     }
 
     @Test

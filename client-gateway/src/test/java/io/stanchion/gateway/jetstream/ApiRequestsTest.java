@@ -357,14 +357,6 @@ class ApiRequestsTest {
     }
 
     @Test
-    void shouldNotUpdateAConsumerThatTheSubjectDoesNotName() {
-        js.ask("$JS.API.CONSUMER.CREATE.S", "{'stream_name':'S','action':'update','config':{'name':'C'}}");
-
-        assertThat(js.answer()).contains("10149");
-        assertThat(js.log.commands).isEmpty();
-    }
-
-    @Test
     void shouldNotLetAChainOfCopiesLengthenASubjectWithoutEnd() {
         StreamSubjectTransform transform = StreamSubjectTransform.of(">", "x".repeat(3_999) + ".>");
         Subject subject = Subject.of("a");

@@ -66,7 +66,10 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         ConsumerName durable = SharedDurables.durableOf(stream, proto.getName());
         if (known != null && SharedDurables.isOfAnotherUser(known, proto.getRestrictedUser())) {
             return refused(JetStreamError.DURABLE_OF_ANOTHER_USER.toProto());
-        } else if (known != null && known.config().equals(config) && !isCreationOfPlainEphemeral() && !isRestart()) {
+        } else if (known != null
+                && known.config().equals(config)
+                && !isCreationOfPlainEphemeral(stream)
+                && !isRestart()) {
             return new CommandResult(success(stream, false), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
@@ -119,18 +122,21 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         }
         ConsumerConfig.Builder config =
                 proto.getConfig().toBuilder().setPauseUntilNanos(known.config().getPauseUntilNanos());
-        if (proto.getAction() == PutConsumerProto.Action.UPDATE
+        if (proto.getAction() != PutConsumerProto.Action.CREATE
+                && !proto.getOnlyEphemeral()
                 && config.getDurableName().isEmpty()) {
             config.setDurableName(known.config().getDurableName());
         }
         return config.build();
     }
 
-    /** nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */
-    private boolean isCreationOfPlainEphemeral() {
+    /** A single nats-server compares before it fills in the default threshold of an ephemeral, so it never finds such a request equal. Clients rely on that. */
+    private boolean isCreationOfPlainEphemeral(Stream stream) {
         return proto.getAction() == PutConsumerProto.Action.CREATE
+                && !proto.getClustered()
                 && proto.getConfig().getDurableName().isEmpty()
-                && proto.getConfig().getInactiveThresholdNanos() == 0;
+                && proto.getConfig().getInactiveThresholdNanos() == 0
+                && stream.config().getConsumerLimits().getInactiveThresholdNanos() == 0;
     }
 
     private @Nullable ApiError checkNew(ConsumerConfigRules rules, ConsumerConfig config) {

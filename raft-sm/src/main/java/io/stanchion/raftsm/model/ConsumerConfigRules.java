@@ -57,8 +57,7 @@ public final class ConsumerConfigRules {
                             : JetStreamMemberState.filtersOf(config).stream()
                                     .sorted()
                                     .toList()),
-            Map.entry("storage type", ConsumerConfig::getMemStorage),
-            Map.entry("durable name", ConsumerConfig::getDurableName));
+            Map.entry("storage type", ConsumerConfig::getMemStorage));
 
     private final StreamConfig stream;
     private final boolean isChannel;
@@ -91,15 +90,15 @@ public final class ConsumerConfigRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Fills in the defaults that the gateway cannot know. nats-server accepts an unlimited {@code max_ack_pending} in spite of a limit; here it gets the limit. */
+    /** Fills in the defaults that the gateway cannot know. As in nats-server, an unlimited {@code max_ack_pending} stays in spite of a limit. */
     public ConsumerConfig withDefaults(ConsumerConfig config) {
         ConsumerConfig.Builder filled = config.toBuilder();
         ConsumerLimits limits = stream.getConsumerLimits();
         if (config.getMaxAckPending() == 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE) {
             filled.setMaxAckPending(Math.min(
                     ackPendingLimit(), limits.getMaxAckPending() > 0 ? limits.getMaxAckPending() : MAX_ACK_PENDING));
-        } else if (isUnlimited(config) && ackPendingLimit() != Long.MAX_VALUE) {
-            filled.setMaxAckPending(ackPendingLimit());
+        } else if (inheritsAckPending(config)) {
+            filled.setMaxAckPending(Math.min(ackPendingLimit(), limits.getMaxAckPending()));
         }
         if (config.getInactiveThresholdNanos() == 0) {
             long unlimited = config.getDurableName().isEmpty() ? EPHEMERAL_NANOS : 0;
@@ -115,18 +114,20 @@ public final class ConsumerConfigRules {
     /** Why a pedantic request is refused: {@link #withDefaults} would take a value from a limit. Empty if it would not. */
     public String adjustmentOf(ConsumerConfig config) {
         ConsumerLimits limits = stream.getConsumerLimits();
-        if (config.getMaxAckPending() == 0 && limits.getMaxAckPending() > 0) {
+        if (inheritsAckPending(config)) {
             return "max_ack_pending must be set if it's configured in stream limits";
         } else if (config.getInactiveThresholdNanos() == 0 && limits.getInactiveThresholdNanos() > 0) {
             return "inactive_threshold must be set if it's configured in stream limits";
         }
-        return isUnlimited(config) && ackPendingLimit() != Long.MAX_VALUE
-                ? "max_ack_pending must be set to at most " + ackPendingLimit()
-                : "";
+        return "";
     }
 
-    private static boolean isUnlimited(ConsumerConfig config) {
-        return config.getMaxAckPending() < 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE;
+    /** A push consumer without acks cannot have a {@code max_ack_pending}. */
+    private boolean inheritsAckPending(ConsumerConfig config) {
+        return config.getMaxAckPending() == 0
+                && stream.getConsumerLimits().getMaxAckPending() > 0
+                && (config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE
+                        || config.getDeliverSubject().isEmpty());
     }
 
     /** Why the stream cannot have a consumer with this configuration; null if it can. */
@@ -243,6 +244,9 @@ public final class ConsumerConfigRules {
             return JetStreamError.CONSUMER_CREATE_FAILED.with(
                     "this consumer was created without stanchion.order_key; delete it and create it again");
         }
+        if (!present.getDurableName().isEmpty() && wanted.getDurableName().isEmpty()) {
+            return JetStreamError.CONSUMER_FIELD_NOT_UPDATABLE.with("durable name");
+        }
         return FIXED.stream()
                 .filter(field ->
                         !field.getValue().apply(present).equals(field.getValue().apply(wanted)))
@@ -257,9 +261,7 @@ public final class ConsumerConfigRules {
         long ackPending = wanted.getConsumerLimits().getMaxAckPending();
         String violating = consumers.stream()
                 .filter(consumer -> (threshold > 0 && consumer.config().getInactiveThresholdNanos() > threshold)
-                        || (ackPending > 0
-                                && (consumer.config().getMaxAckPending() > ackPending
-                                        || isUnlimited(consumer.config()))))
+                        || (ackPending > 0 && consumer.config().getMaxAckPending() > ackPending))
                 .limit(NAMES_MAX)
                 .map(JetStreamMember::name)
                 .collect(Collectors.joining(", "));

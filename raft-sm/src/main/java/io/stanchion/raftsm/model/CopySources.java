@@ -215,7 +215,9 @@ public final class CopySources {
         CopySource origin = origins.get(index);
         StreamContent content = from.content();
         long first = origin.next(from);
-        if (origin.source.hasOptStartTimeNanos() && origin.firstCopied(from) == 0) {
+        if (origin.source.hasOptStartTimeNanos()
+                && origin.source.getOptStartSeq() == 0
+                && origin.firstCopied(from) == 0) {
             first = Math.max(first, content.firstSince(origin.source.getOptStartTimeNanos()));
         }
         FilterMatches found = content.matches(

@@ -179,6 +179,7 @@ final class TraceHeaderScanner {
         if (lines > LINES_MAX) {
             return new TraceHeaders(Subject.of(TraceHeaders.DISABLED), true, "", false);
         }
+        isOnly &= destination != null || isDisabled; // without a destination, nats-server ignores that header
         isSampled &= !isDisabled && !isOnly && destination == null;
         return destination != null || isOnly || isSampled || namesAccount
                 ? new TraceHeaders(destination, isOnly, hop, isSampled)

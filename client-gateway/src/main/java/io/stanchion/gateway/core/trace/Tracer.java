@@ -95,7 +95,7 @@ public final class Tracer {
                 ? null
                 : TraceHeaderScanner.scan(message, sampling != null && bytes <= TraceHeaders.BYTES_MAX);
         Subject reply = message.reply();
-        // nats-server stores a message with Nats-Trace-Only and no destination. Its delivery must arrive.
+        // nats-server stores a message with Nats-Trace-Only and a disabled destination. Its delivery must arrive.
         boolean isStored =
                 found != null && found.destination() == null && reply != null && JetStreamDelivery.isAckSubject(reply);
         return isStored ? null : found;

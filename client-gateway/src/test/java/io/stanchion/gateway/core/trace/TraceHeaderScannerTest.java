@@ -20,7 +20,9 @@ class TraceHeaderScannerTest {
         String others = "Nats-Trace: \u00ff-Nats-Tr\r\n".repeat(200);
         for (int offset = 0; offset < others.length(); offset++) {
             String before = others.substring(0, offset);
-            assertThat(scan(before + "\r\nNats-Trace-Only:1").isOnly()).isTrue();
+            assertThat(scan(before + "\r\nNats-Trace-Only:1\r\nNats-Trace-Dest:d")
+                            .isOnly())
+                    .isTrue();
             assertThat(scan(before)).isNull();
         }
     }
@@ -56,8 +58,7 @@ class TraceHeaderScannerTest {
 
             assertThat(scan(block))
                     .as("%s", block)
-                    .isEqualTo(
-                            destination != null || isOnly ? new TraceHeaders(destination, isOnly, hop, false) : null);
+                    .isEqualTo(destination != null ? new TraceHeaders(destination, isOnly, hop, false) : null);
         }
     }
 

@@ -17,6 +17,9 @@ abstract class AllJetStreamChecks {
     class Buckets extends JetStreamBucketsIT {}
 
     @Nested
+    class Configs extends JetStreamConfigsIT {}
+
+    @Nested
     class Consumers extends JetStreamConsumersIT {}
 
     @Nested

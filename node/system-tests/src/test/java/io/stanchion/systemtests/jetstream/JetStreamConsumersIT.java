@@ -69,11 +69,37 @@ class JetStreamConsumersIT {
     }
 
     @JetStreamCheck
-    void shouldNotCreateAnEphemeralWithTheDefaultThresholdTwice(JetStreamClient js) throws IOException {
-        js.createStream();
+    void shouldCreateAnEphemeralWithTheDefaultThresholdTwiceOnlyInACluster(JetStreamClient js) throws IOException {
+        boolean isCluster = js.createStream().json().has("cluster");
         js.subscribe("d.1"); // keeps the ephemeral alive
         create(js, "CREATE.S.E", "create", PUSH).succeeds();
-        create(js, "CREATE.S.E", "create", PUSH).fails(400, 10148);
+        JsonReply again = create(js, "CREATE.S.E", "create", PUSH);
+        if (isCluster) {
+            again.succeeds();
+        } else {
+            again.fails(400, 10148);
+        }
+        create(js, "CREATE.S.E", "create", PUSH + ",'description':'other'").fails(400, 10148);
+    }
+
+    @JetStreamCheck
+    void shouldUpdateAnEphemeralAndMakeItDurable(JetStreamClient js) throws IOException {
+        js.createStream();
+        js.subscribe("d.1");
+        create(js, "CREATE.S.E", "", PUSH).succeeds();
+        create(js, "CREATE.S", "update", PUSH + ",'name':'E','description':'d'").succeeds();
+        js.putConsumer("E", PUSH).has("'config':{'durable_name':'E'}");
+    }
+
+    @JetStreamCheck(differs = Difference.DURABLE_STAYS_DURABLE)
+    void shouldUpdateADurableOnlyIfTheSubjectNamesIt(JetStreamClient js) throws IOException {
+        js.createStream();
+        create(js, "CREATE.S.C", "", EXPLICIT).succeeds();
+        js.createConsumer().lacks("/config/inactive_threshold");
+        String changed = EXPLICIT + ",'name':'C','max_deliver':2";
+        create(js, "CREATE.S", "", changed).fails(500, 10012);
+        create(js, "CREATE.S", "update", changed).fails(500, 10012);
+        create(js, "CREATE.S.C", "", changed).has("'config':{'durable_name':'C','max_deliver':2}");
     }
 
     @JetStreamCheck
