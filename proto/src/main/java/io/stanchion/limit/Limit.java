@@ -85,6 +85,7 @@ public enum Limit {
     REPUBLISH_CYCLE(Action.DROPS),
     REMOTE_ORIGIN_MEMORY(Action.DROPS),
     TERMINATED_ADVISORIES(Action.DROPS),
+    AUDIT_SIZE(Action.DROPS),
     DELETED_DETAILS(Action.DROPS),
 
     // Monitoring

@@ -575,6 +575,25 @@ public enum Difference {
             "Samples acks at random.",
             "Samples them evenly. `ack_time` is accurate to 10 ms, and `consumer_seq` is that of the first delivery.",
             "The leader keeps one time for messages that it delivers together."),
+    AUDIT_CONTENT(
+            Area.ADVISORIES,
+            "Puts whole requests and responses into `$JS.EVENT.ADVISORY.API`, also in accounts without JetStream. Has `svc` and the claims"
+                    + " of a JWT in `client`.",
+            "Cuts a request at 64 KB and a response at 256 KB, with a warning. Audits only accounts with JetStream, and names a client by"
+                    + " account, user and connection.",
+            "An advisory must fit into a message of 1 MB. The service of an account sends it."),
+    LEADER_ADVISORIES(
+            Area.ADVISORIES,
+            "Reports elections and a lost quorum only for streams and consumers with several replicas.",
+            "In a cluster, [reports them](jetstream.md#advisories) for all.",
+            "All depend on the one Raft group."),
+    SERVER_ADVISORIES(
+            Area.ADVISORIES,
+            "Sends `SERVER.REMOVED` from the removed server, `SERVER.OUT_OF_STORAGE` when it turns JetStream off, and"
+                    + " `SERVER.META_RESCUE`.",
+            "Sends the first from the leader, with the node ID as `server_id`, and the second when a disk is nearly full. Never sends the"
+                    + " third.",
+            "A removed node is often dead, a full disk stops only publishes, and there is no meta group."),
 
     MQTT_STREAMS(
             Area.MQTT,

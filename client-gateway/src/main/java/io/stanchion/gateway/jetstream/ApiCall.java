@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
@@ -65,6 +66,7 @@ final class ApiCall {
     private final @Nullable LinkAsSender link;
     private final long linkEpoch;
     private final MemoryCharge charge;
+    private final String client;
     private byte[] body = {};
     private String streamIdentity = "";
     private ByteString responseHeaders = ByteString.EMPTY;
@@ -90,6 +92,16 @@ final class ApiCall {
         this.link = Caller.linkOf(request);
         this.linkEpoch = link == null ? 0 : link.epoch();
         this.charge = service.newCharge(sender);
+        this.client = mayBeAdvised(context, match.endpoint()) ? RequestInfoHeader.clientOf(request) : "";
+    }
+
+    /** Only the client's own thread can describe it, so the decision cannot wait for the response. */
+    private static boolean mayBeAdvised(ApiContext context, ApiEndpoint endpoint) {
+        return switch (endpoint) {
+            case STREAM_SNAPSHOT, STREAM_RESTORE -> true;
+            case STREAM_CREATE, STREAM_UPDATE -> true; // the stream may store the audit of this request
+            default -> context.advisories().hasAuditInterest();
+        };
     }
 
     /** The handler sees the effects of the acks and messages that the client has sent before the request. */
@@ -102,8 +114,8 @@ final class ApiCall {
             fail(JetStreamError.MESSAGE_TOO_LARGE.toProto());
         } else if (RequestFields.requireLaterApi(request)) {
             fail(JetStreamError.API_LEVEL_REQUIRED.toProto());
-        } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes))) {
-            fail(JetStreamError.UNAVAILABLE.toProto());
+        } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes) + client.length())) {
+            failForOverload();
         } else {
             body = RequestFields.bodyOf(request);
             streamIdentity = request.headers().text(OriginApi.IDENTITY);
@@ -146,6 +158,15 @@ final class ApiCall {
 
     ApiEndpoint endpoint() {
         return match.endpoint();
+    }
+
+    String subject() {
+        return match.subject();
+    }
+
+    /** The sender as JSON; empty if no advisory needs it. */
+    String client() {
+        return client;
     }
 
     String stream() {
@@ -263,7 +284,7 @@ final class ApiCall {
             Runnable onEnded = () -> service.resources().execute(service.account(), commands, release);
             if (System.nanoTime() - queuedNanos > QUEUED_NANOS_MAX) {
                 onEnded.run();
-                fail(JetStreamError.UNAVAILABLE.toProto());
+                failForOverload();
                 return;
             }
             service.log().append(ReplicatedLog.NO_CHANNEL, built, reply -> {
@@ -318,21 +339,39 @@ final class ApiCall {
 
     /** Ends the call with one JSON object that has the components of all parts. */
     void respond(Record... parts) {
+        byte[] json = ApiJson.write(endpoint().type(), parts);
         if (replyTo == null) {
             charge.release();
         } else if (!responseHeaders.isEmpty()) {
-            ByteString json = ByteString.copyFrom(ApiJson.write(endpoint().type(), parts));
-            context.responses().sendMessage(replyTo, responseHeaders.size(), responseHeaders.concat(json), charge);
+            context.responses()
+                    .sendMessage(
+                            replyTo, responseHeaders.size(), responseHeaders.concat(ByteString.copyFrom(json)), charge);
         } else {
-            context.responses().send(replyTo, ApiJson.write(endpoint().type(), parts), charge);
+            context.responses().send(replyTo, json, charge);
+        }
+        if (endpoint() != ApiEndpoint.MESSAGE_GET) { // an audit must not reveal stored messages
+            audit(json);
         }
     }
 
     void fail(ApiError error) {
         context.counters().onError();
         charge.release();
+        byte[] json = endpoint().failure(error);
         if (replyTo != null) {
-            context.responses().send(replyTo, endpoint().failure(error));
+            context.responses().send(replyTo, json);
+        }
+        audit(json);
+    }
+
+    private void failForOverload() {
+        service.system().countRefusal();
+        fail(JetStreamError.UNAVAILABLE.toProto());
+    }
+
+    private void audit(byte[] response) {
+        if (!client.isEmpty() && context.advisories().hasAuditInterest()) {
+            context.advisories().audit(this, response);
         }
     }
 }

@@ -58,7 +58,14 @@ enum ApiEndpoint {
     private final String type;
 
     /** @param arguments the names in the subject after the path of the endpoint */
-    record Match(ApiEndpoint endpoint, List<String> arguments) {}
+    record Match(ApiEndpoint endpoint, List<String> arguments) {
+        /** Without a domain. */
+        String subject() {
+            return ApiDispatcher.PREFIX
+                    + endpoint.path
+                    + (arguments.isEmpty() ? "" : "." + String.join(".", arguments));
+        }
+    }
 
     ApiEndpoint(String path, int arguments, String response) {
         this.path = path;

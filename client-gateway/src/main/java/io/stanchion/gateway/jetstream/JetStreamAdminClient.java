@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.InternalStreams;
+import io.stanchion.proto.jetstream.Advisory;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,11 +26,17 @@ public final class JetStreamAdminClient {
     private final JetStreamContext context;
     private final ApiDispatcher api;
     private final Map<String, StreamInterests> streams;
+    private final AdvisoryPublisher advisories;
 
-    JetStreamAdminClient(JetStreamContext context, ApiDispatcher api, Map<String, StreamInterests> streams) {
+    JetStreamAdminClient(
+            JetStreamContext context,
+            ApiDispatcher api,
+            Map<String, StreamInterests> streams,
+            AdvisoryPublisher advisories) {
         this.context = context;
         this.api = api;
         this.streams = streams;
+        this.advisories = advisories;
     }
 
     public static boolean isStreamName(String text) {
@@ -54,6 +61,14 @@ public final class JetStreamAdminClient {
         return known == null || InternalStreams.contains(stream)
                 ? CompletableFuture.completedFuture("")
                 : send(known.capture(), inbox -> message(subject, inbox, headers, data));
+    }
+
+    /** For a stream that an administrator has deleted directly in the log. */
+    public void announceDeletion(String stream) {
+        advisories.publish(Advisory.newBuilder()
+                .setKind(Advisory.Kind.STREAM_DELETED)
+                .setStream(stream)
+                .build());
     }
 
     private Message message(String subject, Subject inbox, ByteString headers, ByteString data) {

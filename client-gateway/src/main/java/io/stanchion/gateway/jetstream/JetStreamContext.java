@@ -37,6 +37,7 @@ public record JetStreamContext(
         IntSupplier payloadMaxBytes,
         Supplier<ClusterInfo> cluster,
         JetStreamChannelView exposed,
+        SystemAdvisories system,
         JetStreamResources resources) {
 
     public Router router() {

@@ -11,7 +11,6 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -133,16 +132,18 @@ public final class JetStreamService implements AutoCloseable {
     }
 
     public JetStreamAdminClient newAdminClient() {
-        return new JetStreamAdminClient(context, api, streams);
-    }
-
-    public synchronized Set<String> streamNames() {
-        return Set.copyOf(streams.keySet());
+        return new JetStreamAdminClient(context, api, streams, advisories);
     }
 
     /** Publishes an advisory soon, if it has a subscriber or a stream. Does not block. */
     public void publish(Advisory advisory) {
         advisories.publish(advisory);
+    }
+
+    /** Publishes an advisory about a stream, and one about each of these consumers. Does not block. */
+    public void publishForAll(
+            Advisory.Kind ofStream, String stream, Advisory.Kind ofConsumers, List<String> consumers) {
+        advisories.publishForAll(ofStream, stream, ofConsumers, consumers);
     }
 
     /** @param config of a stream with {@code republish} */

@@ -33,6 +33,9 @@ final class StreamApi {
                 reply -> call.afterCatalogUpdate(updated -> {
                     if (!reply.getExisted()) {
                         advise(call, Advisory.Kind.STREAM_CREATED);
+                        if (config.getNumReplicas() > 1) {
+                            advise(call, Advisory.Kind.STREAM_LEADER_ELECTED);
+                        }
                     }
                     call.respond(infoOf(call, config, reply), new Created(true));
                 }));

@@ -113,7 +113,7 @@ abstract sealed class StreamTransfer permits StreamBackup, StreamRestore {
     }
 
     final void advise(TransferEvent event, Record... details) {
-        call.context().advisories().publish(event, call.stream(), details);
+        call.context().advisories().publish(event, call, details);
     }
 
     final void end() {

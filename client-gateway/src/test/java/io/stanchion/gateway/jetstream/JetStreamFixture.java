@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountSubscriptions;
+import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -53,6 +54,7 @@ final class JetStreamFixture implements LeaderRpcClient {
             plan,
             MEMORY_BYTES,
             PublishBatchLimits.DEFAULTS);
+    final SystemAdvisories system = new SystemAdvisories(new Accounts().system().router(), "n1", "ID", "hub");
     final JetStreamService service;
     final RecordedLog log = new RecordedLog();
     final Queue<Runnable> timers = new ArrayDeque<>();
@@ -106,6 +108,7 @@ final class JetStreamFixture implements LeaderRpcClient {
                 () -> PAYLOAD_BYTES_MAX,
                 () -> cluster,
                 JetStreamChannelView.NONE,
+                system,
                 resources));
         service.start();
         router.subscribe(Subject.of(INBOX), null, SubscriptionScope.CLUSTER, message -> {

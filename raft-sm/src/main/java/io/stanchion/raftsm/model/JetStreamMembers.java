@@ -452,6 +452,14 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     @Override
+    public List<String> listedNames() {
+        return all().stream()
+                .filter(member -> !member.config().getDirect())
+                .map(JetStreamMember::name)
+                .toList();
+    }
+
+    @Override
     public Candidates candidatesFor(ByteString subject) {
         if (filterCount < WorkBudget.CONSUMERS_PER_MESSAGE) {
             return new Candidates(count(), filterCount);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.delivery.state.StreamChange;
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,11 @@ public interface StreamConsumers {
             @Override
             public int listedCount() {
                 return 0;
+            }
+
+            @Override
+            public List<String> listedNames() {
+                return List.of();
             }
 
             @Override
@@ -60,6 +66,8 @@ public interface StreamConsumers {
 
     /** Without the direct consumers, which no list shows. */
     int listedCount();
+
+    List<String> listedNames();
 
     /** The work of {@link #neededOf}: it matches a subject with the filters, and asks the consumers about each message. */
     record Candidates(int consumers, int filters) {}

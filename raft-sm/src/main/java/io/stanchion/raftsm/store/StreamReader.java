@@ -30,6 +30,7 @@ import io.stanchion.raftsm.model.view.ListPage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -108,6 +109,13 @@ public final class StreamReader {
     public List<StreamDescriptor> all() {
         return locked(
                 () -> state.streams().all().stream().map(StreamReader::entryOf).toList());
+    }
+
+    /** The streams of all accounts, each with the names of the consumers that a list shows. */
+    public List<Map.Entry<StreamDescriptor, List<String>>> allWithConsumers() {
+        return locked(() -> state.streams().all().stream()
+                .map(stream -> Map.entry(entryOf(stream), stream.consumers().listedNames()))
+                .toList());
     }
 
     public @Nullable StreamDescriptor find(String account, String name) {

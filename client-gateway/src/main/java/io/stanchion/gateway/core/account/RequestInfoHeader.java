@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.proto.HeaderBlock;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +135,13 @@ public final class RequestInfoHeader {
         } catch (IOException notJson) {
             return remove(request);
         }
+    }
+
+    /** The client of a request as JSON, with as much as its account shares. Must be called while the request is being delivered. */
+    public static String clientOf(Message request) {
+        return !request.importer().isEmpty()
+                ? request.headers(Integer.MAX_VALUE).lastValue(NAME).toStringUtf8()
+                : Objects.requireNonNull(request.sender()).describe(!isIn(request));
     }
 
     /** The message as its client has sent it. */

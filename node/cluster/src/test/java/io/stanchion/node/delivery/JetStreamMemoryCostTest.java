@@ -9,6 +9,7 @@ import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
 import io.stanchion.gateway.jetstream.PublishBatchLimits;
+import io.stanchion.gateway.jetstream.SystemAdvisories;
 import io.stanchion.gateway.service.JetStreamChannelView;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.RunRecordCursor;
@@ -71,6 +72,7 @@ final class JetStreamMemoryCostTest {
             () -> Integer.MAX_VALUE,
             ClusterInfo::getDefaultInstance,
             JetStreamChannelView.NONE,
+            new SystemAdvisories(leader.router, "", "", ""),
             resources));
     private Store store;
     private MachineState state;

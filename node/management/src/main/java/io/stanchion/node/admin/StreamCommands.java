@@ -38,6 +38,7 @@ final class StreamCommands {
     private static final long PAUSE_MILLIS_MAX = TimeUnit.DAYS.toMillis(3_650);
 
     private final StreamQueries queries;
+    private final JetStreamView view;
     private final Log log;
 
     /** Appends a command, and waits for its reply. */
@@ -49,12 +50,14 @@ final class StreamCommands {
 
     StreamCommands(StreamInventory inventory, Log log) {
         this.queries = new StreamQueries(inventory);
+        this.view = inventory.view();
         this.log = log;
     }
 
     String deleteStream(DeleteStreamRequest request) throws AdminException, InterruptedException {
         StoredStream stream = queries.findOne(request.getStream(), request.getStreamId());
         append(stream, StreamCommand.newBuilder().setDelete(DeleteStreamProto.getDefaultInstance()));
+        view.clientOf(stream.account()).ifPresent(client -> client.announceDeletion(stream.name()));
         return "deleted stream " + stream.qualifiedName() + " with "
                 + count(stream.state().getMessages(), "message") + " and "
                 + count(stream.state().getConsumerCount(), "consumer");

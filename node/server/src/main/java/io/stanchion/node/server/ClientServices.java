@@ -105,6 +105,7 @@ final class ClientServices {
                         leadership(),
                         delivery.prefetched(),
                         calls,
+                        node.member().disk()::isShort,
                         node.member().reports()::onLeaderFault));
         events.register(created);
         return created;

@@ -27,7 +27,7 @@ class JetStreamConfigsIT {
             "'max_age':1000000000,'max_msgs':-5",
             "'subject_delete_marker_ttl':1000000000",
             "'allow_msg_schedules':true",
-            "'metadata':{'a':null},'consumer_limits':{},'sources':[],'persist_mode':'default'",
+            "'metadata':{'a':null},'consumer_limits':{},'persist_mode':'default'",
             "'mirror':{'name':'O'}",
             "'mirror':{'name':'O','external':{'api':'$JS.API.other'}}",
             "'sources':[{'name':'O','opt_start_time':'2020-01-01T00:00:00Z'}],'max_age':1000000000");

@@ -280,4 +280,27 @@ class JetStreamStreamsIT {
         js.updateStream("'allow_msg_ttl':true,'allow_msg_schedules':true").has(metadata + "'2'}}");
         js.createConsumer().has(metadata + "'0'}}");
     }
+
+    @JetStreamCheck
+    void shouldAuditEachRequestExceptASuccessfulGet(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.createNamed("AUDIT", "'subjects':['$JS.EVENT.ADVISORY.API']").succeeds();
+        JetStreamInbox audits = js.newInbox();
+        js.api(
+                        "CONSUMER.CREATE.AUDIT.C",
+                        "'stream_name':'AUDIT','config':{'deliver_subject':'" + audits.subject() + "'}")
+                .succeeds();
+        audits.next().json().has("'subject':'$JS.API.STREAM.CREATE.AUDIT'");
+        audits.next().json().has("'subject':'$JS.API.CONSUMER.CREATE.AUDIT.C'");
+
+        js.getMessage(1).succeeds();
+        js.getMessage(9).fails(404, 10037);
+
+        JsonReply audit = audits.next().json().has("""
+                'type':'io.nats.jetstream.advisory.v1.api_audit','subject':'$JS.API.STREAM.MSG.GET.S',
+                'client':{'acc':'$G','name':'raw','host':'127.0.0.1','kind':'Client'}""");
+        assertThat(audit.text("/server")).isNotEmpty();
+        JsonReply.parse(audit.text("/request")).has("'seq':9");
+        JsonReply.parse(audit.text("/response")).fails(404, 10037);
+    }
 }

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
+import io.stanchion.gateway.jetstream.SystemAdvisories;
 import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.service.JetStreamChannelView;
@@ -19,6 +20,7 @@ import io.stanchion.proto.ChannelExposure;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ClusterInfo;
+import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
@@ -47,6 +49,7 @@ public final class JetStreamNode implements AutoCloseable {
     private final StreamCopier copier;
     private final Republisher republisher;
     private final JetStreamResources resources;
+    private final SystemAdvisories systemAdvisories;
 
     /** Also without a port for MQTT: as the leader, this node releases the sessions of dead nodes. */
     private final MqttService mqtt;
@@ -67,6 +70,11 @@ public final class JetStreamNode implements AutoCloseable {
         this.resources =
                 new JetStreamResources(config.memory(), config.jetStream().batchLimits());
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
+        this.systemAdvisories = new SystemAdvisories(
+                parts.accounts().system().router(),
+                parts.gateway().serverName(),
+                parts.gateway().serverId(),
+                configured.domain());
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
@@ -109,6 +117,7 @@ public final class JetStreamNode implements AutoCloseable {
                         account.limits().payloadMaxBytes()),
                 group::describe,
                 exposedIn(account.name()),
+                systemAdvisories,
                 resources));
     }
 
@@ -122,6 +131,14 @@ public final class JetStreamNode implements AutoCloseable {
         JetStreamService service = catalog.services().get(account);
         if (service != null) {
             service.publish(advisory);
+            StreamConfig stream = advisory.getKind() == Advisory.Kind.CONSUMER_CREATED
+                    ? catalog.find(account, advisory.getStream())
+                    : null;
+            if (stream != null && stream.getNumReplicas() > 1) {
+                service.publish(advisory.toBuilder()
+                        .setKind(Advisory.Kind.CONSUMER_LEADER_ELECTED)
+                        .build());
+            }
         }
     }
 
@@ -141,6 +158,9 @@ public final class JetStreamNode implements AutoCloseable {
             }
         });
         copier.start(timers);
+        ClusterAdvisories advisories = new ClusterAdvisories(parts, group, catalog, systemAdvisories);
+        FailureLoggingTask.schedule(
+                timers, "publishing advisories", advisories::poll, 0, ClusterAdvisories.POLL_MILLIS);
         FailureLoggingTask.schedule(
                 timers,
                 "watching MQTT sessions",
@@ -200,21 +220,6 @@ public final class JetStreamNode implements AutoCloseable {
         server.onLeaderReady(term);
         copier.onLeaderReady();
         republisher.setLeading(true);
-        if (group.nodeCount() > 1) {
-            parts.calls().context().timers().schedule(0, this::announceLeader);
-        }
-    }
-
-    private void announceLeader() {
-        Advisory elected = Advisory.newBuilder()
-                .setKind(Advisory.Kind.STREAM_LEADER_ELECTED)
-                .setCluster(group.describe())
-                .build();
-        services()
-                .values()
-                .forEach(service -> service.streamNames()
-                        .forEach(name -> service.publish(
-                                elected.toBuilder().setStream(name).build())));
     }
 
     public void onNotLeader() {

@@ -11,6 +11,7 @@ import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.raftsm.ratis.StanchionStateMachine;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * The components of a node that JetStream is built on.
@@ -28,4 +29,5 @@ public record JetStreamParts(
         LeaderTermLifecycle leadership,
         PrefetchedDeliveries prefetched,
         LeaderCallEndpoint calls,
+        BooleanSupplier isDiskShort,
         BiConsumer<String, Throwable> onLeaderFault) {}

@@ -89,7 +89,7 @@ final class RaftGroupInfo {
     }
 
     /** The node ID if that node is not connected. */
-    private String serverName(String nodeId) {
+    String serverName(String nodeId) {
         return nodeId.equals(raft.nodeId())
                 ? parts.gateway().serverName()
                 : parts.links().facts().ofPeer(nodeId, NodeMetadata.Topic.SERVER_NAME).stream()
