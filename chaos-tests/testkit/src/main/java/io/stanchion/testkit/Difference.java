@@ -653,9 +653,9 @@ public enum Difference {
             "Sessions and streams recognize duplicates by them."),
     MQTT_SPARKPLUG(
             Area.MQTT,
-            "Retains the NBIRTH and DBIRTH messages of Sparkplug B under `$sparkplug/certificates`.",
-            "Treats the messages of Sparkplug B like all others.",
-            "This optional part of Sparkplug is not implemented."),
+            "Replaces the timestamp in the NDEATH and DDEATH messages of Sparkplug B. Ignores the retain flag of NBIRTH and DBIRTH.",
+            "Changes no payload, and obeys that flag.",
+            "Sparkplug makes the replacement optional, and forbids the flag."),
 
     LINK_COMPRESSION(
             Area.LINKS,

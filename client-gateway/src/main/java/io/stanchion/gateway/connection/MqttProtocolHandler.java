@@ -296,7 +296,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         }
         SubjectMatch match = postponedSubject == null ? client.match(subject) : operations.match(postponedSubject);
         postponedSubject = match == null ? null : match.subject();
-        boolean isStored = qos > 0 || retain;
+        boolean isStored =
+                qos > 0 || retain || (match != null && ApplicationMessage.isSparkplugCertificate(match.subject()));
         if (match != null
                 && !ChunkedBuffer.isChunked(packet.payload()) // it has waited for its memory already
                 && gateway.isSaturatedFor(connection)

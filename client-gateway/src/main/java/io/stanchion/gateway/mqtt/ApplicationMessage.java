@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.StoredMessage;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,12 @@ public record ApplicationMessage(
     private static final String SUFFIX = ".$";
 
     private static final int OVERHEAD_BYTES = 256;
+
+    /** The topics under {@code spBv1.0/}. */
+    private static final Subject SPARKPLUG = Subject.of("spBv1//0.");
+
+    private static final Pattern SPARKPLUG_CERTIFICATE =
+            Pattern.compile("[^.]+\\.[^.]+\\.(NBIRTH|DBIRTH)(\\.[^.]+){1,2}");
 
     public ApplicationMessage(Subject subject, ByteString payload, int qos, boolean retain) {
         this(subject, payload, qos, retain, null);
@@ -69,6 +76,24 @@ public record ApplicationMessage(
                         .directBuffer(head.length + payload.size())
                         .writeBytes(head)
                         .writeBytes(payload.asReadOnlyByteBuffer());
+    }
+
+    /** Whether a node or a device of Sparkplug B announces itself on this subject. The server retains that message for later subscribers. */
+    public static boolean isSparkplugCertificate(Subject subject) {
+        return subject.startsWith(SPARKPLUG)
+                && SPARKPLUG_CERTIFICATE.matcher(subject.toString()).matches();
+    }
+
+    /** The message that the server retains for this one; null if there is none. */
+    @Nullable
+    ApplicationMessage toRetained() {
+        if (retain) {
+            return this;
+        }
+        return isSparkplugCertificate(subject)
+                ? new ApplicationMessage(
+                        Subject.of("$sparkplug.certificates." + subject), payload, qos, true, largePayload)
+                : null;
     }
 
     /** The filter for the stored messages of a subscription. */

@@ -84,8 +84,9 @@ public final class InboundMessages {
                 stored = storeLarge(message, messageId, packetId);
             }
         }
+        ApplicationMessage retained = message.toRetained();
         answer(
-                message.retain() ? CompletableFuture.allOf(stored, context.store.retain(message)) : stored,
+                retained == null ? stored : CompletableFuture.allOf(stored, context.store.retain(retained)),
                 ackOf(message.qos(), packetId));
     }
 

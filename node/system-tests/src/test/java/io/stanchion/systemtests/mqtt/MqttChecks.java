@@ -116,6 +116,16 @@ abstract class MqttChecks extends MqttTestBase {
     }
 
     @Test
+    void shouldRetainTheCertificatesOfSparkplug() throws Exception {
+        RawMqttClient device = connect(first, CLEAN, "");
+        device.publish("spBv1.0/plant/NBIRTH/edge", "metrics", 0, 0, 0);
+        publish(device, "spBv1.0/plant/NDATA/edge", "values", 0);
+
+        subscribed(connect(first, CLEAN, ""), "$sparkplug/certificates/#", 0)
+                .expect("$sparkplug/certificates/spBv1.0/plant/NBIRTH/edge=metrics q0 retained");
+    }
+
+    @Test
     void shouldKeepMessagesForAnOfflineSessionUntilItIsCleaned() throws Exception {
         subscribed(connect(first, PERSISTENT, "offline"), "o", 1).disconnect();
         RawMqttClient writer = connect(first, CLEAN, "");
