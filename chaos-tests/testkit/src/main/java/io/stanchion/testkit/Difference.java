@@ -445,6 +445,11 @@ public enum Difference {
             "Refuses every push consumer without acks if the stream has `max_ack_pending` in `consumer_limits`.",
             "Accepts it.",
             "Ordered consumers and watchers could not read such a stream."),
+    UNLIMITED_ACK_PENDING(
+            Area.CONSUMERS,
+            "Accepts `max_ack_pending: -1` in spite of a limit of the server or the account.",
+            "Lowers it to the limit, and refuses it with `pedantic`.",
+            "A tenant must not evade a limit of the operator."),
     DURABLE_STAYS_DURABLE(
             Area.CONSUMERS,
             "Makes a durable an ephemeral when an update leaves out `durable_name`, also through `CONSUMER.CREATE.<stream>`. Keeps the"
@@ -579,7 +584,7 @@ public enum Difference {
             Area.ADVISORIES,
             "Puts whole requests and responses into `$JS.EVENT.ADVISORY.API`, also in accounts without JetStream. Has `svc` and the claims"
                     + " of a JWT in `client`.",
-            "Cuts a request at 64 KB and a response at 256 KB, with a warning. Audits only accounts with JetStream, and names a client by"
+            "Cuts a request at 64 KB and a response at 256 KB, with a warning. Audits only admitted requests of accounts with JetStream, and names a client by"
                     + " account, user and connection.",
             "An advisory must fit into a message of 1 MB. The service of an account sends it."),
     LEADER_ADVISORIES(

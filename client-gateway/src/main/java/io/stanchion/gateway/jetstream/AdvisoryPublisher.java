@@ -178,7 +178,7 @@ final class AdvisoryPublisher {
         return context.router().hasInterest(AUDIT);
     }
 
-    /** Takes the time and the memory of the call's user. So a flood of requests slows down its sender, and displaces no other advisory. */
+    /** Takes the time and the memory of the call's user. So a flood of requests slows down its sender. */
     void audit(ApiCall call, byte[] response) {
         AuditJson audit = new AuditJson(
                 context.system().serverName(),
@@ -186,10 +186,20 @@ final class AdvisoryPublisher {
                 call.subject(),
                 audited(call.body(), AUDITED_REQUEST_BYTES_MAX),
                 audited(response, AUDITED_RESPONSE_BYTES_MAX));
+        if (!enqueue(call, audit, context.resources().newCharge(call.user()))) {
+            // A user must not hide a request by using up its own memory.
+            enqueue(
+                    call,
+                    new AuditJson(audit.server, audit.client, audit.subject, "", ""),
+                    context.newCharge(ServerSender.EVENTS));
+        }
+    }
+
+    private boolean enqueue(ApiCall call, AuditJson audit, MemoryCharge charge) {
         int chars = audit.client.length() + audit.subject.length() + audit.request.length() + audit.response.length();
-        enqueue(
+        return enqueue(
                 call.user(),
-                context.resources().newCharge(call.user()),
+                charge,
                 Character.BYTES * chars,
                 () -> send(context.router(), AUDIT, TYPE + "api_audit", domain, audit));
     }
@@ -202,8 +212,9 @@ final class AdvisoryPublisher {
         return new String(text, 0, Math.min(text.length, bytesMax), StandardCharsets.UTF_8);
     }
 
-    private void enqueue(Object user, MemoryCharge charge, int fieldBytes, Runnable send) {
-        if (charge.tryResize(OVERHEAD_BYTES + fieldBytes)) {
+    private boolean enqueue(Object user, MemoryCharge charge, int fieldBytes, Runnable send) {
+        boolean hasRoom = charge.tryResize(OVERHEAD_BYTES + fieldBytes);
+        if (hasRoom) {
             queued.add(() -> {
                 charge.release();
                 send.run();
@@ -211,6 +222,7 @@ final class AdvisoryPublisher {
             context.resources()
                     .execute(context.account(), user, () -> queued.remove().run());
         }
+        return hasRoom;
     }
 
     private static Subject subjectOf(Advisory advisory) {

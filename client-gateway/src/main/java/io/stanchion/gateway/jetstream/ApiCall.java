@@ -67,6 +67,10 @@ final class ApiCall {
     private final long linkEpoch;
     private final MemoryCharge charge;
     private final String client;
+
+    /** Nothing slows down a flood of requests that are refused at once, so they are not audited. */
+    private boolean isAdmitted;
+
     private byte[] body = {};
     private String streamIdentity = "";
     private ByteString responseHeaders = ByteString.EMPTY;
@@ -117,6 +121,7 @@ final class ApiCall {
         } else if (!charge.tryResize(OVERHEAD_BYTES + (long) BODY_COPIES * (subjectBytes + bytes) + client.length())) {
             failForOverload();
         } else {
+            isAdmitted = true;
             body = RequestFields.bodyOf(request);
             streamIdentity = request.headers().text(OriginApi.IDENTITY);
             AckBatch.sendAll();
@@ -370,7 +375,7 @@ final class ApiCall {
     }
 
     private void audit(byte[] response) {
-        if (!client.isEmpty() && context.advisories().hasAuditInterest()) {
+        if (isAdmitted && !client.isEmpty() && context.advisories().hasAuditInterest()) {
             context.advisories().audit(this, response);
         }
     }

@@ -90,13 +90,15 @@ public final class ConsumerConfigRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Fills in the defaults that the gateway cannot know. As in nats-server, an unlimited {@code max_ack_pending} stays in spite of a limit. */
+    /** Fills in the defaults that the gateway cannot know. */
     public ConsumerConfig withDefaults(ConsumerConfig config) {
         ConsumerConfig.Builder filled = config.toBuilder();
         ConsumerLimits limits = stream.getConsumerLimits();
         if (config.getMaxAckPending() == 0 && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE) {
             filled.setMaxAckPending(Math.min(
                     ackPendingLimit(), limits.getMaxAckPending() > 0 ? limits.getMaxAckPending() : MAX_ACK_PENDING));
+        } else if (evadesOperatorLimit(config)) {
+            filled.setMaxAckPending(ackPendingLimit());
         } else if (inheritsAckPending(config)) {
             filled.setMaxAckPending(Math.min(ackPendingLimit(), limits.getMaxAckPending()));
         }
@@ -119,7 +121,14 @@ public final class ConsumerConfigRules {
         } else if (config.getInactiveThresholdNanos() == 0 && limits.getInactiveThresholdNanos() > 0) {
             return "inactive_threshold must be set if it's configured in stream limits";
         }
-        return "";
+        return evadesOperatorLimit(config) ? "max_ack_pending must be set to at most " + ackPendingLimit() : "";
+    }
+
+    /** As in nats-server, an unlimited window overrides the limit of the stream, which the same application has set. */
+    private boolean evadesOperatorLimit(ConsumerConfig config) {
+        return config.getMaxAckPending() < 0
+                && config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE
+                && (account.getMaxAckPending() > 0 || settings.getMaxAckPending() > 0);
     }
 
     /** A push consumer without acks cannot have a {@code max_ack_pending}. */

@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
@@ -139,9 +140,9 @@ public final class RequestInfoHeader {
 
     /** The client of a request as JSON, with as much as its account shares. Must be called while the request is being delivered. */
     public static String clientOf(Message request) {
-        return !request.importer().isEmpty()
+        return isIn(request) && !request.importer().isEmpty()
                 ? request.headers(Integer.MAX_VALUE).lastValue(NAME).toStringUtf8()
-                : Objects.requireNonNull(request.sender()).describe(!isIn(request));
+                : Objects.requireNonNull(request.sender()).describe(!(request.sender() instanceof CrossAccountSender));
     }
 
     /** The message as its client has sent it. */
