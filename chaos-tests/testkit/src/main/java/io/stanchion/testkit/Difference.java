@@ -67,10 +67,20 @@ public enum Difference {
 
     LOGIN_MISTAKES(
             Area.LOGINS,
-            "Starts with an empty token, a single user with an empty password, a password without a user, or permissions beside"
+            "Starts with an empty token, an empty password, a password without a user, or permissions beside"
                     + " a single user.",
-            "Refuses to start.",
+            "Refuses to start. In a list, a `no_auth_user` and a user of `verify_and_map` may have an empty password.",
             "Such a file protects less than it appears to."),
+    LOGIN_BY_NAME(
+            Area.LOGINS,
+            "Admits a user without a password by name at every port that does not map certificates.",
+            "Refuses [the name](permissions.md) where it would bypass the client certificates of another port, and that of another port's `no_auth_user`.",
+            "A second port must not bypass authentication."),
+    AUTH_USER_WITHOUT_PASSWORD(
+            Area.LOGINS,
+            "Admits one of `auth_users` by name if it has no password.",
+            "Refuses to start, unless a port maps certificates to that user.",
+            "That user can read the credentials of all clients."),
     SUBSCRIPTION_WIDER_THAN_PERMISSION(
             Area.LOGINS,
             "Lets `subscribe: \"a.*\"` allow a subscription to `a.>`.",
@@ -142,6 +152,11 @@ public enum Difference {
             "Accepts a host name (SNI) that contains `_`.",
             "On Java 17, refuses a host name that contains `_` or ends with a dot. Give clients another name of the node.",
             "Java's TLS parses the name."),
+    TLS_OWN_CERTIFICATE(
+            Area.TLS,
+            "Applies `verify_and_map` and `verify_cert_and_check_known_urls` of `cluster.tls` also to a peer with the server's own certificate.",
+            "Between nodes, always accepts the node's own certificate, whatever it names. It must still be valid and trusted.",
+            "The admin commands present that certificate."),
     TLS_MAPPED_SINGLE_USER(
             Area.TLS,
             "With `verify_and_map`, asks a single user outside the list `users` for the password.",

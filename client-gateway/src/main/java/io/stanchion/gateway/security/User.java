@@ -76,6 +76,14 @@ public record User(
                 : this;
     }
 
+    public User withoutPassword() {
+        return new User(name, null, nkey, permissions, connectionTypes, account);
+    }
+
+    public User withConnectionTypes(Set<ConnectionType> types) {
+        return new User(name, password, nkey, permissions, types, account);
+    }
+
     public boolean logsInByName() {
         return Objects.equals(password, EMPTY_PASSWORD);
     }

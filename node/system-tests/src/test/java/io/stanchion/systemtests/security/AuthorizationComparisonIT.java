@@ -129,19 +129,19 @@ class AuthorizationComparisonIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "authorization { user: guest }",
-                "authorization { users: [{user: guest}] }",
-                "authorization { users: [{user: guest, password: \"\"}] }"
-            })
+    @ValueSource(strings = {"authorization { user: guest }", "authorization { users: [{user: guest}] }"})
     void shouldAdmitAUserWithoutAPasswordByName(String config) throws Exception {
         Comparison.of(directory, config, GUEST, ANONYMOUS, login("'user':'guest','pass':'pw'"))
                 .assertBoth(ACCEPTED, REFUSED, REFUSED);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"authorization { user: guest, password: \"\" }", "authorization { password: pw }"})
+    @ValueSource(
+            strings = {
+                "authorization { user: guest, password: \"\" }",
+                "authorization { users: [{user: guest, password: \"\"}] }",
+                "authorization { password: pw }"
+            })
     void shouldRefuseTheFilesThatTheReferencePageLists(String config) throws Exception {
         Comparison.of(directory, config, GUEST).assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
     }
@@ -165,5 +165,20 @@ class AuthorizationComparisonIT {
                 .assertBoth(ACCEPTED, ACCEPTED, ACCEPTED, REFUSED, REFUSED);
         Comparison.of(directory, "proxy_protocol: true", Probe.proxied("TCP4 192.0.2.7 192.0.2.1 0 0"))
                 .assertDifference(Difference.PROXY_HEADER_CHECKS, ACCEPTED, REFUSED);
+    }
+
+    @Test
+    void shouldRefuseTheNameOfTheGuestOfAnotherPort() throws Exception {
+        String config =
+                "authorization { users: [{user: guest}] }\nwebsocket { host: 127.0.0.1, port: -1, no_tls: true, no_auth_user: guest }";
+        Comparison.of(directory, config, GUEST).assertDifference(Difference.LOGIN_BY_NAME, ACCEPTED, REFUSED);
+    }
+
+    @Test
+    void shouldRefuseAnAuthUserWithoutAPassword() throws Exception {
+        String config =
+                "authorization { users: [{user: guest}], auth_callout { auth_users: [guest], issuer: ABMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMC4H } }";
+        Comparison.of(directory, config, GUEST)
+                .assertDifference(Difference.AUTH_USER_WITHOUT_PASSWORD, ACCEPTED, INVALID);
     }
 }

@@ -46,7 +46,7 @@ public record Authorization(
             parts.add("token: \"" + user.password() + '"');
         } else {
             parts.add("user: " + ValueTypes.TEXT.show(user.name()));
-            if (user.password() != null) {
+            if (user.password() != null && !user.logsInByName()) {
                 parts.add("password: \"" + user.password() + '"');
             }
         }

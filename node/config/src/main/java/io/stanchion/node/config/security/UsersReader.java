@@ -95,8 +95,9 @@ public final class UsersReader {
     private @Nullable User user(BlockReader block) {
         String name = block.takeText("user username");
         String secret = block.takeText("password pass");
-        // An empty password counts as none. LoginSettings decides which users may log in by name.
-        Password password = secret == null || secret.isEmpty() ? null : password(block, "password", secret);
+        // LoginSettings decides which users may have an empty password, or none.
+        Password password =
+                secret == null ? null : secret.isEmpty() ? Password.of("") : password(block, "password", secret);
         String key = block.takeText("nkey");
         ConfigValue own = block.take("permissions permission authorization");
         Permissions permissions = own == null ? defaults : new PermissionsReader(faults).read(own);
@@ -109,7 +110,7 @@ public final class UsersReader {
                 block.fault("nkey: is not the public key of a user, which begins with U and has 56 characters");
                 return null;
             }
-            if (name != null || password != null) {
+            if (name != null || (secret != null && !secret.isEmpty())) {
                 block.fault("a user has a password or an nkey, not both; remove one");
             }
             return new User(key, null, nkey, permissions, types, account);

@@ -2,15 +2,21 @@ package io.stanchion.node.config.settings;
 
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.CalloutService;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
+import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.security.Authorization;
+import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
 import io.stanchion.node.config.syntax.SourceLocation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -76,7 +82,7 @@ final class LoginSettings {
                             ? User.withToken(Password.of(secret))
                             : new User(
                                     user,
-                                    secret.isEmpty() ? null : Password.of(secret),
+                                    values.isSet(ExternalNatsSettings.PASSWORD) ? Password.of(secret) : null,
                                     null,
                                     Permissions.ALL,
                                     Set.of()));
@@ -100,12 +106,12 @@ final class LoginSettings {
         for (Setting<Authorization> block : List.of(
                 SettingDefinitions.AUTHORIZATION, WebSocketSettings.AUTHORIZATION, MqttSettings.AUTHORIZATION)) {
             if (values.isSet(block)) {
-                checkLogins(block, withLoginsByName(values.get(block).users().stream(), values), values, errors);
+                checkUsers(block, values.get(block).users(), values, errors);
             }
         }
-        checkLogins(
+        checkUsers(
                 AccountSettings.ACCOUNTS,
-                withLoginsByName(values.get(AccountSettings.ACCOUNTS).users(), values),
+                values.get(AccountSettings.ACCOUNTS).users().toList(),
                 values,
                 errors);
         List<User> common = AccountSettings.users(values).toList();
@@ -124,7 +130,41 @@ final class LoginSettings {
                 errors);
     }
 
-    /** A missing password is often a mistake, except for a {@code no_auth_user}. */
+    /** @param users as written, so that an empty password differs from a missing one */
+    private static void checkUsers(Setting<?> setting, List<User> users, SettingValues values, ConfigErrors errors) {
+        for (User user : users) {
+            if (isMapped(user, values)) {
+                continue;
+            }
+            boolean hasEmptyPassword = user.logsInByName();
+            if (hasEmptyPassword && !isGuest(user, values)) {
+                errors.add(
+                        values.locationOf(setting),
+                        setting.path(),
+                        "the password of " + user.name()
+                                + " is empty, so everyone could log in; write the secret, or set its variable");
+            } else if (user.withLoginByName().logsInByName() && isAuthUser(user, values)) {
+                errors.add(
+                        values.locationOf(setting),
+                        setting.path(),
+                        user.name()
+                                + " is one of auth_users, which can read the credentials of all clients; add a password");
+            }
+        }
+        List<User> logins = withLoginsByName(users.stream(), values);
+        checkLogins(setting, logins, values, errors);
+        if (setting.section() == Section.TOP) {
+            logins.stream()
+                    .filter(user -> !behindCertificates(user, values).equals(user))
+                    .forEach(
+                            user -> errors.warn(
+                                    values.locationOf(setting),
+                                    setting.path() + ": " + user.name()
+                                            + " has no password, so ports that would bypass the client certificates of another port refuse it; add a password, or set allowed_connection_types"));
+        }
+    }
+
+    /** A missing password is often a mistake. */
     static void checkLogins(Setting<?> setting, List<User> users, SettingValues values, ConfigErrors errors) {
         if (users.stream().anyMatch(user -> user.name().isEmpty() && user.password() == null)) {
             errors.add(
@@ -132,15 +172,8 @@ final class LoginSettings {
                     setting.path(),
                     "a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}");
         }
-        List<String> guests = List.of(
-                values.get(SettingDefinitions.NO_AUTH_USER),
-                values.get(WebSocketSettings.NO_AUTH_USER),
-                values.get(MqttSettings.NO_AUTH_USER));
-        List<String> names = users.stream()
-                .filter(User::logsInByName)
-                .map(User::name)
-                .filter(name -> !guests.contains(name))
-                .toList();
+        List<String> names =
+                users.stream().filter(User::logsInByName).map(User::name).toList();
         if (!names.isEmpty()) {
             errors.warn(
                     values.locationOf(setting),
@@ -149,8 +182,80 @@ final class LoginSettings {
         }
     }
 
-    /** A user without a password logs in by name, unless some port could map a certificate to it. Other ports must not bypass that certificate. */
+    /**
+     * A user whose password is missing, not empty, logs in by name. The exceptions are users that a certificate can name, those of an auth
+     * callout service, and a {@code no_auth_user}, which only its own port admits.
+     */
     static List<User> withLoginsByName(Stream<User> users, SettingValues values) {
+        return users.map(user -> {
+                    if (user.logsInByName()) {
+                        return user.withoutPassword();
+                    }
+                    return isMapped(user, values) || isAuthUser(user, values) || isGuest(user, values)
+                            ? user
+                            : user.withLoginByName();
+                })
+                .toList();
+    }
+
+    private static boolean isGuest(User user, SettingValues values) {
+        return Stream.of(SettingDefinitions.NO_AUTH_USER, WebSocketSettings.NO_AUTH_USER, MqttSettings.NO_AUTH_USER)
+                .anyMatch(setting -> values.get(setting).equals(user.name()));
+    }
+
+    private static boolean isAuthUser(User user, SettingValues values) {
+        CalloutService service = AuthCalloutSettings.service(values);
+        return service != null && service.authUsers().contains(user.name());
+    }
+
+    /** If one of a user's ports demands a certificate, its name counts only at ports that do so, and that verify it like the client port. */
+    private static User behindCertificates(User user, SettingValues values) {
+        if (!user.logsInByName()) {
+            return user;
+        }
+        Map<ConnectionType, TlsSettings> ports = portsOfCommonUsers(values);
+        ports.keySet().removeIf(type -> !user.mayConnectBy(type));
+        TlsSettings ofClients = ports.getOrDefault(ConnectionType.STANDARD, TlsSettings.OFF);
+        Set<ConnectionType> verified = EnumSet.noneOf(ConnectionType.class);
+        ports.forEach((type, tls) -> {
+            if (tls.requiresCertificate() && tls.verifiesClientsLike(ofClients)) {
+                verified.add(type);
+            }
+        });
+        return verified.isEmpty() || verified.equals(ports.keySet()) ? user : user.withConnectionTypes(verified);
+    }
+
+    /** The TLS of each connection type that is on and has no users of its own. */
+    private static Map<ConnectionType, TlsSettings> portsOfCommonUsers(SettingValues values) {
+        Map<ConnectionType, TlsSettings> ports = new EnumMap<>(ConnectionType.class);
+        ports.put(ConnectionType.STANDARD, values.get(SettingDefinitions.TLS));
+        TlsSettings web = values.get(WebSocketSettings.TLS);
+        if (hasNoUsers(WebSocketSettings.AUTHORIZATION, values)) {
+            ports.put(ConnectionType.WEBSOCKET, web);
+        }
+        if (MqttSettings.areOn(values) && hasNoUsers(MqttSettings.AUTHORIZATION, values)) {
+            ports.put(ConnectionType.MQTT, values.get(MqttSettings.TLS));
+            ports.put(ConnectionType.MQTT_WS, web);
+        }
+        if (LeafSettings.PORT.isOpen(values)
+                && values.get(LeafSettings.AUTHORIZATION).users().isEmpty()) {
+            ports.put(ConnectionType.LEAFNODE, values.get(LeafSettings.TLS));
+            ports.put(ConnectionType.LEAFNODE_WS, web);
+        }
+        if (!WebSocketSettings.areOn(values)) {
+            ports.keySet()
+                    .removeAll(Set.of(ConnectionType.WEBSOCKET, ConnectionType.MQTT_WS, ConnectionType.LEAFNODE_WS));
+        }
+        return ports;
+    }
+
+    private static boolean hasNoUsers(Setting<Authorization> block, SettingValues values) {
+        Authorization own = values.find(block);
+        return own == null || own.users().isEmpty();
+    }
+
+    /** Whether some port could map a certificate to the user. Other ports must not bypass that certificate. */
+    private static boolean isMapped(User user, SettingValues values) {
         List<ConnectionType> mapped = new ArrayList<>();
         if (values.get(SettingDefinitions.TLS).mapsCertificates()) {
             mapped.add(ConnectionType.STANDARD);
@@ -166,8 +271,7 @@ final class LoginSettings {
                 && values.get(LeafSettings.AUTHORIZATION).users().isEmpty()) {
             mapped.addAll(List.of(ConnectionType.LEAFNODE, ConnectionType.LEAFNODE_WS));
         }
-        return users.map(user -> mapped.stream().anyMatch(user::mayConnectBy) ? user : user.withLoginByName())
-                .toList();
+        return mapped.stream().anyMatch(user::mayConnectBy);
     }
 
     private static void checkNoAuthUser(
@@ -200,6 +304,7 @@ final class LoginSettings {
      */
     static List<User> users(SettingValues values) {
         List<User> users = new ArrayList<>(withLoginsByName(AccountSettings.users(values), values));
+        users.replaceAll(user -> behindCertificates(user, values));
         List<String> accounts = values.get(AccountSettings.ACCOUNTS).names();
         boolean isForOperators = accounts.equals(List.of(values.get(AccountSettings.SYSTEM)))
                 && values.find(SettingDefinitions.AUTHORIZATION) == null

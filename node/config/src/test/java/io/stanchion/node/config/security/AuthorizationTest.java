@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.User;
+import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.wire.Credentials;
 import io.stanchion.node.config.ConfigFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The user settings, and which clients they admit. */
 class AuthorizationTest {
+    private static final Credentials NAME_ONLY = new Credentials("ann", "", "", "", "");
+    private static final String MAPPING = "\ntls { cert_file: c, key_file: k, verify_and_map: true }";
+
     @TempDir
     private Path directory;
 
@@ -234,7 +240,7 @@ class AuthorizationTest {
             strings = {
                 "authorization { user: ann }",
                 "authorization { users: [{ user: ann }] }",
-                "accounts { A { users: [{ user: ann, password: '' }] } }"
+                "accounts { A { users: [{ user: ann }] } }"
             })
     void shouldAdmitAUserByNameUnlessAnyPortMapsCertificates(String users) throws Exception {
         assertThat(login(users, "ann", "")).isNotNull();
@@ -252,5 +258,78 @@ class AuthorizationTest {
             String mapping = port.formatted("tls { cert_file: c, key_file: k, verify_and_map: true }");
             assertThat(login(users + "\n" + mapping, "ann", "")).as(port).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"authorization { %s }", "accounts { A { %s } }"})
+    void shouldRefuseAnEmptyPasswordUnlessTheUserNeedsNone(String block) throws Exception {
+        String text = block.formatted("users: [{ user: ann, password: '' }]");
+
+        assertThat(file.problems(text)).singleElement().asString().contains("password of ann is empty");
+        assertThat(login(text + "\nno_auth_user: ann", "ann", "")).isNotNull();
+        assertThat(login(text + MAPPING, "ann", "")).isNull();
+    }
+
+    @Test
+    void shouldTellAnEmptyPasswordFlagFromAMissingOne() throws Exception {
+        assertThat(file.problems("", "-user", "ann", "-pass", ""))
+                .singleElement()
+                .asString()
+                .contains("password of ann is empty");
+        assertThat(login("", "ann", "", "-user", "ann")).isNotNull();
+    }
+
+    @Test
+    void shouldNeverAdmitAnAuthUserByName() throws Exception {
+        String text =
+                "authorization { users: [{ user: ann }], auth_callout { auth_users: [ann], issuer: ABMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMC4H } }";
+
+        assertThat(file.problems(text)).singleElement().asString().contains("ann is one of auth_users");
+        assertThat(login(text + MAPPING, "ann", "")).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"websocket { no_tls: true, %s }", "jetstream {}, mqtt { %s }"})
+    void shouldAdmitAGuestByNameOnlyAtItsOwnPort(String port) throws Exception {
+        GatewayConfig config = file.load(
+                        "authorization { users: [{ user: ann }] }\n" + port.formatted("port: 1, no_auth_user: ann"))
+                .gateway();
+        Authenticator own = config.mqtt().isOn()
+                ? config.mqtt().authenticator()
+                : config.webSocket().authenticator();
+
+        assertThat(own.find(NAME_ONLY, "")).isNotNull();
+        assertThat(config.authenticator().find(NAME_ONLY, "")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            WEBSOCKET   | websocket { port: 1, %s }
+            MQTT        | jetstream {}, mqtt { port: 1, %s }
+            MQTT_WS     | jetstream {}, mqtt { port: 2 }, websocket { port: 1, %s }
+            LEAFNODE    | leaf { port: 1, %s }
+            LEAFNODE_WS | leaf { port: 2 }, websocket { port: 1, %s }
+            """)
+    void shouldNotLetANameBypassTheCertificatesOfAnotherPort(ConnectionType type, String port) throws Exception {
+        String text = "authorization { users: [{ user: ann }] }, %s, " + port;
+        String open = "tls { cert_file: c, key_file: k }";
+        String verified = "tls { cert_file: c, key_file: k, verify: true, ca_file: ours }";
+        ConnectionType plain = ConnectionType.STANDARD;
+
+        assertThat(admitting(text.formatted(open, open))).contains(plain, type);
+        assertThat(admitting(text.formatted(verified, verified))).contains(plain, type);
+        assertThat(admitting(text.formatted(verified, open))).containsExactly(plain);
+        assertThat(admitting(text.formatted(verified, verified.replace("ours", "theirs"))))
+                .containsExactly(plain);
+        assertThat(admitting(text.formatted(open, verified))).contains(type).doesNotContain(plain);
+        assertThat(file.load(text.formatted(verified, open)).report().warnings())
+                .anyMatch(line -> line.contains("ann has no password"));
+    }
+
+    private List<ConnectionType> admitting(String text) throws Exception {
+        Authenticator common = file.load(text).gateway().authenticator();
+        return Stream.of(ConnectionType.values())
+                .filter(type -> common.forConnectionType(type).find(NAME_ONLY, "") != null)
+                .toList();
     }
 }
