@@ -76,6 +76,38 @@ final class AckLeaseTest extends JetStreamConsumerFixture {
         assertThat(leader.info("C").getNumAckPending()).isZero();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"ACK_EXPLICIT", "ACK_NONE"})
+    void shouldNotTakeTheDeliveriesOfADeletedConsumerAsProofForItsSuccessor(AckPolicy former) {
+        create(jobs().setAckPolicy(former));
+        fetch(2);
+        leader.apply(StreamLog.delete("C"));
+        put(jobs().setMaxDeliver(1));
+        loseTwoDeliveriesWithTheLeader();
+
+        assertThat(fetch(9)).isEmpty();
+        assertThat(deliveredAfter(WAIT)).containsExactly("2 x2", "4 x2");
+    }
+
+    @Test
+    void shouldNotTakeTheDeliveriesBeforeAResetAsProof() {
+        create(jobs().setAckPolicy(AckPolicy.ACK_ALL));
+        fetch(2);
+        leader.apply(StreamLog.reset("C", 1));
+        loseTwoDeliveriesWithTheLeader();
+        publish("s.b");
+
+        assertThat(fetch(9)).startsWith("2 x2", "4 x2");
+    }
+
+    private void loseTwoDeliveriesWithTheLeader() {
+        int arrived = forwarded.size();
+        assertThat(fetch(2)).containsExactly("2 x1", "4 x1");
+        commit();
+        forwarded.subList(arrived, forwarded.size()).clear();
+        failOverWithForwarded();
+    }
+
     @Test
     void shouldLearnUnreportedDeliveriesFromTheNodeOfTheWorker() {
         create(jobs());

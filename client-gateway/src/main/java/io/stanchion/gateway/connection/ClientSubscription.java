@@ -176,10 +176,14 @@ final class ClientSubscription implements Subscriber, TraceAware {
     }
 
     @Override
-    public void deliver(MessagePage page) {
+    public boolean deliver(MessagePage page) {
         // The messages differ only in their contents.
-        if (closed || !isVisible(page.message(0)) || claimed.getAndAdd(page.count()) >= max) {
-            return;
+        if (closed || !isVisible(page.message(0))) {
+            return false;
+        }
+        long before = claimed.getAndAdd(page.count());
+        if (before >= max) {
+            return false;
         }
         OutboundBuffer outbound = writer.outbound();
         int budgetBytes = page.length()
@@ -189,6 +193,7 @@ final class ClientSubscription implements Subscriber, TraceAware {
         } else if (outbound.tryReserve(budgetBytes)) {
             outbound.enqueue(new QueuedDelivery.OfPage(this, page, budgetBytes));
         }
+        return before + page.count() <= max;
     }
 
     /** Changes nothing. So it does not ask whether a reply is expected, which would count as that reply. */

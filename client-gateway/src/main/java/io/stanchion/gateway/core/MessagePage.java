@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.proto.AuthorizedRecipient;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,5 +122,14 @@ public final class MessagePage {
         for (int i = 0; i < ends.length; i++) {
             receiver.accept(message(i));
         }
+    }
+
+    /** Like {@link #forEach}. Returns whether the receiver has taken all messages. */
+    public boolean offerEach(Predicate<Message> receiver) {
+        boolean isTaken = true;
+        for (int i = 0; i < ends.length; i++) {
+            isTaken &= receiver.test(message(i));
+        }
+        return isTaken;
     }
 }

@@ -13,9 +13,9 @@ public interface Subscriber {
      */
     boolean deliver(Message message);
 
-    /** Delivers several messages at once. A subscriber that handles a whole page faster overrides this method. */
-    default void deliver(MessagePage page) {
-        page.forEach(this::deliver);
+    /** Delivers several messages at once, and returns whether all were taken. A subscriber that handles a whole page faster overrides this method. */
+    default boolean deliver(MessagePage page) {
+        return page.offerEach(this::deliver);
     }
 
     /** Whether plain messages may arrive as a page. A subscriber that passes messages on must get them one by one. */

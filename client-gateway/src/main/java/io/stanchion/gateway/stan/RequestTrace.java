@@ -41,8 +41,8 @@ final class RequestTrace implements Subscriber {
 
     /** Requests do not come in pages. */
     @Override
-    public void deliver(MessagePage page) {
-        page.forEach(this::deliver);
+    public boolean deliver(MessagePage page) {
+        return page.offerEach(this::deliver);
     }
 
     /** Requests are traced one by one. */

@@ -68,12 +68,17 @@ final class DeletedConsumers {
         this.changeLog = changeLog;
     }
 
-    /** Ignores a consumer that cannot have delivered a message that needs an ack. */
+    /**
+     * Also takes a consumer without acks, because the nodes tell a new leader its deliveries. Ignores one that has delivered nothing, and the ordered
+     * consumers of client libraries, whose random names would fill the slots.
+     */
     void add(JetStreamMember gone) {
         ConsumerConfig config = gone.config();
         JetStreamProgress progress = gone.record().getProgress();
-        if (config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE
-                || (progress.getConsumerSeq() == 0 && progress.getReservedConsumerSeq() == 0)) {
+        boolean isOrdered = config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE
+                && config.getDurableName().isEmpty()
+                && config.getMemStorage();
+        if (isOrdered || (progress.getConsumerSeq() == 0 && progress.getReservedConsumerSeq() == 0)) {
             return;
         }
         add(gone.stream(), gone.name());

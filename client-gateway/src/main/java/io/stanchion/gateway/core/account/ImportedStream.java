@@ -208,14 +208,13 @@ final class ImportedStream {
         }
 
         @Override
-        public void deliver(MessagePage page) {
+        public boolean deliver(MessagePage page) {
             if (isDisconnected()) {
-                return;
+                return false;
             }
             ExportFanOutLimiter.onExported(page, receiver, 1);
-            if (page.recipient() == null || !page.recipient().isPrivate()) {
-                Backpressure.export(() -> subscriber.deliver(page.withSubject(localSubject(page.subject()))));
-            }
+            return (page.recipient() == null || !page.recipient().isPrivate())
+                    && Backpressure.tryExport(() -> subscriber.deliver(page.withSubject(localSubject(page.subject()))));
         }
 
         /** Each message of an import takes time of its own. */

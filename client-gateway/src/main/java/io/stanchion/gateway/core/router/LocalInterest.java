@@ -126,16 +126,15 @@ final class LocalInterest implements SubscriptionHandle {
     }
 
     /** Streams and imports get a page only on the node that has made it, like any other message. */
-    void deliver(MessagePage page, IngressOrigin origin) {
+    boolean deliver(MessagePage page, IngressOrigin origin) {
         if (scope == SubscriptionScope.CLUSTER) {
             try {
-                subscriber().deliver(page);
+                return subscriber().deliver(page);
             } catch (RuntimeException e) {
-                onFault(e);
+                return onFault(e);
             }
-        } else if (page.isOfJetStream() && ForwardingTable.allows(origin.hop(), scope)) {
-            page.forEach(this::deliver);
         }
+        return page.isOfJetStream() && ForwardingTable.allows(origin.hop(), scope) && page.offerEach(this::deliver);
     }
 
     @Override

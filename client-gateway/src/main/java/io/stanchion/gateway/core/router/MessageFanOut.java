@@ -325,22 +325,23 @@ final class MessageFanOut {
         isTaken = true;
     }
 
-    /** Delivers a page of this node or of a peer to the plain subscribers. */
-    static void deliver(MessagePage page, IngressOrigin origin, SubscriberSet interests, long interestNanos) {
+    /** Delivers a page of this node or of a peer to the plain subscribers. Returns whether a subscriber or a next hop has taken all of it. */
+    static boolean deliver(MessagePage page, IngressOrigin origin, SubscriberSet interests, long interestNanos) {
+        boolean isTaken = false;
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
                 if (local.isKnownAt(interestNanos)) {
-                    local.deliver(page, origin);
+                    isTaken |= local.deliver(page, origin);
                 }
             }
         }
         if (ForwardingTable.allows(origin, IngressOrigin.MESH)) {
             for (Peer peer : interests.peers()) {
-                peer.forward(page);
+                isTaken |= peer.tryForward(page);
             }
         }
         if (MqttLinkSubjects.contains(page.subject())) {
-            return;
+            return isTaken;
         }
         NextHop latest = null;
         for (LinkInterest each : interests.links().plain()) {
@@ -348,8 +349,9 @@ final class MessageFanOut {
                     && !interests.hasClientsAt(each.next())
                     && ForwardingTable.allows(origin, each.origin())) {
                 latest = each.next();
-                latest.forward(page);
+                isTaken |= latest.tryForward(page);
             }
         }
+        return isTaken;
     }
 }

@@ -52,4 +52,10 @@ public interface NextHop {
 
     /** Sends messages to the matching plain subscribers of the other side. */
     void forward(MessagePage page);
+
+    /** The same, and returns whether this hop {@link #accepts} all of the messages. */
+    default boolean tryForward(MessagePage page) {
+        forward(page);
+        return true;
+    }
 }

@@ -228,11 +228,11 @@ public final class Router implements MessageBus {
      *
      * @param interestNanos the {@link #nanoTime} of this router's latest announcement that the leader knew, or {@link #ALL_INTEREST}. A newer
      *     subscription to exactly this subject gets nothing: its client may have received the messages through another node meanwhile
+     * @return whether a subscriber or a link has taken the whole page
      */
-    public void deliverFromPeer(MessagePage page, long interestNanos) {
-        if (isInTime(page.term())) {
-            MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()), interestNanos);
-        }
+    public boolean deliverFromPeer(MessagePage page, long interestNanos) {
+        return isInTime(page.term())
+                && MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()), interestNanos);
     }
 
     /**
@@ -329,39 +329,41 @@ public final class Router implements MessageBus {
      * member of each named group.
      *
      * @param origin a relayed one
+     * @return whether a subscriber or a link has taken the message
      */
-    public void deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin) {
-        if (isInTime(message.term())) {
-            receive(message, match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
-        }
+    public boolean deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin) {
+        return isInTime(message.term())
+                && receive(message, match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
     }
 
     /** The same for a message that may be a leader's, see {@link #deliverFromPeer(MessagePage, long)}. */
-    public void deliverFromPeer(Message message, List<Subject> queueGroups, IngressOrigin origin, long interestNanos) {
+    public boolean deliverFromPeer(
+            Message message, List<Subject> queueGroups, IngressOrigin origin, long interestNanos) {
         if (interestNanos == ALL_INTEREST || RoutedReplyPrefix.isIn(message.subject())) {
-            deliverFromPeer(message, queueGroups, origin);
-        } else if (isInTime(message.term())) {
-            MessageFanOut delivery = new MessageFanOut(message, origin, match(message.subject()));
-            delivery.excludeNewerThan(interestNanos);
-            delivery.run(queueGroups);
+            return deliverFromPeer(message, queueGroups, origin);
         }
+        if (!isInTime(message.term())) {
+            return false;
+        }
+        MessageFanOut delivery = new MessageFanOut(message, origin, match(message.subject()));
+        delivery.excludeNewerThan(interestNanos);
+        return delivery.run(queueGroups);
     }
 
-    /** Delivers a message of a peer or a link. */
-    void receive(
+    /** Delivers a message of a peer or a link. Returns whether it was taken. */
+    boolean receive(
             Message message,
             SubscriberSet interests,
             List<Subject> queueGroups,
             IngressOrigin origin,
             LinkServingMode services) {
         if (!RoutedReplyPrefix.isIn(message.subject())) {
-            deliver(message, interests, queueGroups, origin, services, null);
-            return;
+            return deliver(message, interests, queueGroups, origin, services, null);
         }
         Message reply = replies.receive(message, origin);
-        if (reply != null && !RoutedReplyPrefix.isReserved(reply.subject())) {
-            deliver(reply, trie().match(reply.subject()), null, origin.republished(), LinkServingMode.OFF, null);
-        }
+        return reply != null
+                && !RoutedReplyPrefix.isReserved(reply.subject())
+                && deliver(reply, trie().match(reply.subject()), null, origin.republished(), LinkServingMode.OFF, null);
     }
 
     /** The same for a traced message. The trace of a routed reply ends here. */

@@ -306,10 +306,17 @@ public final class RouterLink implements AutoCloseable {
         /** The protocol of links has no pages. */
         @Override
         public void forward(MessagePage page) {
-            page.forEach(message -> {
-                if (accepts(message)) {
+            tryForward(page);
+        }
+
+        @Override
+        public boolean tryForward(MessagePage page) {
+            return page.offerEach(message -> {
+                boolean isAccepted = accepts(message);
+                if (isAccepted) {
                     peer.send(message, List.of(), "");
                 }
+                return isAccepted;
             });
         }
     }

@@ -64,7 +64,7 @@ public final class ForwardedDeliveries {
         this.nanoTime = nanoTime;
     }
 
-    /** Called after the router has taken a message of any kind. */
+    /** Called after a receiver has taken a message of any kind. */
     public void add(String account, Message message) {
         Term term = message.term();
         Subject reply = message.reply();
@@ -73,7 +73,7 @@ public final class ForwardedDeliveries {
         }
     }
 
-    /** Called after the router has taken a page. Redeliveries come first in a page, so its ends show whether it is one run of new messages. */
+    /** Called after a receiver has taken a page. Redeliveries come first in a page, so its ends show whether it is one run of new messages. */
     public void add(String account, MessagePage page) {
         if (!page.isOfJetStream()) {
             return;

@@ -281,8 +281,9 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 new Term(routed.getGroup(), routed.getTerm()),
                 recipientOf(routed));
         Account account = mesh.accountOf(routed.getAccount());
-        account.router().deliverFromPeer(page, routed.getInterestNanos());
-        mesh.forwarded().add(account.name(), page);
+        if (account.router().deliverFromPeer(page, routed.getInterestNanos())) {
+            mesh.forwarded().add(account.name(), page);
+        }
     }
 
     private static @Nullable AuthorizedRecipient recipientOf(RoutedMessage routed) {
@@ -310,10 +311,10 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
         IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
         Account account = mesh.accountOf(routed.getAccount());
         List<Subject> queueGroups = queueGroupsOf(routed);
-        if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)) {
-            account.router().deliverFromPeer(message, queueGroups, origin, routed.getInterestNanos());
+        if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)
+                && account.router().deliverFromPeer(message, queueGroups, origin, routed.getInterestNanos())) {
+            mesh.forwarded().add(account.name(), message);
         }
-        mesh.forwarded().add(account.name(), message);
     }
 
     @Override

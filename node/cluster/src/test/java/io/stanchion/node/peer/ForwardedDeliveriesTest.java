@@ -16,7 +16,7 @@ class ForwardedDeliveriesTest {
     private final ForwardedDeliveries forwarded = new ForwardedDeliveries(() -> 0);
 
     /** @param numbers for each message: deliveries, stream sequence and consumer sequence */
-    private static MessagePage page(long term, String... numbers) {
+    static MessagePage page(long term, String... numbers) {
         byte[] bytes = new byte[256];
         int[] ends = new int[numbers.length];
         for (int i = 0; i < ends.length; i++) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.account.Account;
@@ -15,6 +16,9 @@ import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.net.ClientAddresses;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.jetstream.ForwardedRun;
+import io.stanchion.proto.jetstream.Requester;
 import io.stanchion.proto.peer.ClientUrls;
 import io.stanchion.proto.peer.Hello;
 import io.stanchion.proto.peer.Interest;
@@ -272,6 +276,39 @@ class InboundMeshStreamIT {
         loop.runPendingTasks();
 
         assertThat(slow.texts()).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void shouldRememberOnlyTheDeliveriesThatASubscriberHasTaken() {
+        UnknownPeer leader = newPeer("b");
+        leader.say(pageAndMessage(1));
+        router.subscribe(Subject.of("i"), null, SubscriptionScope.CLUSTER, message -> false);
+        leader.say(pageAndMessage(3));
+        router.subscribe(Subject.of("i"), null, SubscriptionScope.CLUSTER, message -> true);
+        leader.say(pageAndMessage(5));
+
+        assertThat(mesh.forwarded().toProto().get(0).getRunsList())
+                .map(ForwardedRun::getFirst)
+                .containsExactly(5L, 6L);
+    }
+
+    /** JetStream deliveries of this sequence and the next. */
+    private static MeshFrame pageAndMessage(int sequence) {
+        MessagePage page = ForwardedDeliveriesTest.page(1, "1." + sequence + ".1");
+        RoutedMessage delivery = RoutedMessage.newBuilder()
+                .setSubject(ByteString.copyFromUtf8("i"))
+                .setTerm(1)
+                .setRecipient(AuthorizedRecipient.ofJetStream(Requester.getDefaultInstance())
+                        .toProto())
+                .build();
+        String reply = "$JS.ACK.S.C.1." + (sequence + 1) + ".2.99.0";
+        return MeshFrame.newBuilder()
+                .setRouted(RoutedFrame.newBuilder()
+                        .addMessages(delivery.toBuilder()
+                                .addLengths(page.length())
+                                .setContent(ByteString.copyFrom(page.array())))
+                        .addMessages(delivery.toBuilder().setReply(ByteString.copyFromUtf8(reply))))
+                .build();
     }
 
     private Received subscribeSlowly() {

@@ -39,9 +39,9 @@ class MeshQueueTest {
         }
 
         @Override
-        public void deliver(MessagePage page) {
+        public boolean deliver(MessagePage page) {
             pageCounts.add(page.count());
-            page.forEach(messages::add);
+            return page.offerEach(messages::add);
         }
 
         @Override

@@ -34,10 +34,8 @@ record LeaderOnlyBus(MessageBus bus, BooleanSupplier admission) implements Messa
         }
 
         @Override
-        public void deliver(MessagePage page) {
-            if (admission.getAsBoolean()) {
-                subscriber.deliver(page);
-            }
+        public boolean deliver(MessagePage page) {
+            return admission.getAsBoolean() && subscriber.deliver(page);
         }
 
         @Override

@@ -37,10 +37,14 @@ record InheritedDeliveries(
         List<Long> unsent = isOrdered ? List.of() : progress().getUnsentList();
         unsent.forEach(sequence -> outstanding(sequence, sequence).forEach(range -> replace(range.withIgnoredAck())));
         if (!isOrdered && state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
+            // Like an ack, a run proves nothing if it may belong to an earlier consumer with this name.
+            List<ForwardedRun> own = forwarded.stream()
+                    .filter(run -> run.getLast() > state.record().getStaleAcksUntil())
+                    .toList();
             if (!member.isShared()) {
-                addUnreported(forwarded, begunNanos);
+                addUnreported(own, begunNanos);
             }
-            forwarded.forEach(this::confirm);
+            own.forEach(this::confirm);
         }
         boolean hasLeases = hasLeases();
         redeliveries.repeat(
@@ -58,12 +62,11 @@ record InheritedDeliveries(
                 && !state.stream().equals(InternalStreams.MQTT_SESSIONS);
     }
 
-    /** Adds the deliveries after the last report. Like an ack, a run proves nothing if it may belong to an earlier consumer with this name. */
+    /** Adds the deliveries after the last report. */
     private void addUnreported(List<ForwardedRun> forwarded, long begunNanos) {
         List<ForwardedRun> unreported = forwarded.stream()
                 .filter(run -> run.getLastConsumerSeq() > progress().getConsumerSeq()
-                        && run.getLastConsumerSeq() <= progress().getReservedConsumerSeq()
-                        && run.getLast() > state.record().getStaleAcksUntil())
+                        && run.getLastConsumerSeq() <= progress().getReservedConsumerSeq())
                 .sorted(Comparator.comparingLong(ForwardedRun::getLastConsumerSeq))
                 .toList();
         if (member.inferDelivered(
