@@ -629,7 +629,7 @@ public enum Difference {
     MQTT_LINK_SUBJECTS(
             Area.MQTT,
             "Lets NATS clients read and publish the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>`. They also carry denied subjects over a leaf link.",
-            "Exchanges them only with linked servers, and applies the deny lists of a leaf link to the subject behind the prefix.",
+            "Exchanges them only with linked servers, and applies the deny lists of a leaf link and all lists of a route to the subject behind the prefix.",
             "The copies would be a way around permissions."),
     MQTT_RETAINED_BEFORE_FIRST_CLIENT(
             Area.MQTT,
@@ -658,7 +658,7 @@ public enum Difference {
             "A will reaches the same subscribers as other messages on its topic."),
     MQTT_IMPORTED_MESSAGE(
             Area.MQTT,
-            "Gives a subscription with QoS 1 or 2 no message of such a QoS that an import brings, or that is mapped when it comes from a leaf link.",
+            "Gives a subscription with QoS 1 or 2 no message of such a QoS that an import brings, or that comes from a link mapped or without its copy.",
             "Delivers the message with QoS 0.",
             "A higher QoS must not lose more messages than QoS 0."),
     MQTT_PARENT_FILTER(

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.core;
 
+import io.stanchion.proto.HeaderBlock;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,12 @@ public final class MqttLinkSubjects {
 
     /** Sends the copies of this cluster. No client has this login. */
     public static final PublishingClient SENDER = PublishingClient.remote("$MQTT");
+
+    /** The header that tells where a message is stored. What follows a dot in its value says that linked servers store it too. */
+    public static final String STORED_HEADER = "Nmqtt-Stored";
+
+    /** The QoS follows. */
+    public static final String HEADER_START = "NATS/1.0\r\nNmqtt-Pub:";
 
     private MqttLinkSubjects() {}
 
@@ -34,5 +43,34 @@ public final class MqttLinkSubjects {
 
     public static boolean isFromThisCluster(Message message) {
         return SENDER.equals(message.sender());
+    }
+
+    /** The subject of the copy, if an MQTT client has published this message with QoS 1 or 2; otherwise null. */
+    public static @Nullable Subject copyOf(Message message) {
+        int length = HEADER_START.length();
+        if (message.headerBytes() <= length
+                || message.headerBytes() > HeaderBlock.STORED_BYTES_MAX
+                || message.reply() != null) {
+            return null;
+        }
+        int start = message.content().readerIndex();
+        for (int i = length - 1; i >= 0; i--) {
+            if (message.content().getByte(start + i) != HEADER_START.charAt(i)) {
+                return null;
+            }
+        }
+        return message.content().getByte(start + length) == '0' || contains(message.subject())
+                ? null
+                : Subject.of(MESSAGES.toString() + message.subject());
+    }
+
+    /** The headers for a message that goes where its {@link #copyOf copy} cannot follow. All MQTT subscribers there get it with QoS 0. */
+    public static HeaderBlock headersWithoutCopy(Message message) {
+        HeaderBlock headers = message.headers();
+        String origin = headers.text(STORED_HEADER).split("\\.", -1)[0];
+        List<String> lines =
+                new ArrayList<>(headers.without(STORED_HEADER + ":").lines());
+        lines.add(Math.min(1, lines.size()), STORED_HEADER + ":" + (origin.isEmpty() ? "-" : origin));
+        return headers.withOnly(lines);
     }
 }

@@ -3,6 +3,7 @@ package io.stanchion.gateway.link;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -19,6 +20,7 @@ import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
 import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.core.trace.TraceHeaders;
@@ -61,6 +63,7 @@ public final class LinkAccountBinding {
 
     private volatile PublishingClient sender;
     private volatile Consumer<Message> beforeSend = message -> {};
+    private volatile Predicate<Subject> receivesMqttCopy = copy -> true;
     private volatile boolean namesSpokeClusters;
     private volatile boolean isClosed;
 
@@ -102,7 +105,20 @@ public final class LinkAccountBinding {
         @Override
         public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
             beforeSend.accept(message);
-            link.output().send(windows.windowOf(message), onWire(spokeCluster), nameOnWire, message, queueGroups);
+            Subject copy = MqttLinkSubjects.copyOf(message);
+            Message marked =
+                    copy == null || accepts.test(message.withSubjects(copy, null)) ? null : withoutMqttCopy(message);
+            try {
+                link.output()
+                        .send(
+                                windows.windowOf(message),
+                                onWire(spokeCluster),
+                                nameOnWire,
+                                marked == null ? message : marked,
+                                queueGroups);
+            } finally {
+                release(marked);
+            }
         }
 
         @Override
@@ -199,6 +215,11 @@ public final class LinkAccountBinding {
         sender = changed;
     }
 
+    /** Tells on which {@link MqttLinkSubjects} the permissions of both sides let a message come in. */
+    public void expectMqttCopies(Predicate<Subject> permitted) {
+        receivesMqttCopy = permitted;
+    }
+
     /** Sets a listener that any thread calls for each message that goes to the link. An accepted message may still go elsewhere. */
     public void beforeEachSend(Consumer<Message> listener) {
         beforeSend = listener;
@@ -274,7 +295,7 @@ public final class LinkAccountBinding {
     public void deliver(MessageFrame frame, Subject subject, @Nullable Subject reply) {
         SubjectMatch match = match(subject);
         Message message = new Message(match.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
-        Message bound = tryBindRequestInfo(message);
+        Message bound = tryRewriteHeaders(message, false);
         try {
             deliver(frame, bound == null ? message : bound, match);
         } finally {
@@ -297,7 +318,7 @@ public final class LinkAccountBinding {
     /** Event loop: publishes a message of a leaf link to which a mapping applies. Without a destination, it is only traced. */
     public void deliverMapped(MessageFrame frame, @Nullable Subject destination, @Nullable Subject reply) {
         Message message = new Message(frame.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
-        Message bound = tryBindRequestInfo(message);
+        Message bound = tryRewriteHeaders(message, !frame.subject().equals(destination));
         try {
             deliverMapped(bound == null ? message : bound, destination);
         } finally {
@@ -318,6 +339,18 @@ public final class LinkAccountBinding {
         } else if (destination != null) {
             accountLink.deliverMapped(message.withSubjects(destination, reply), null);
         }
+    }
+
+    /** Returns null if the headers stay as they are. */
+    private @Nullable Message tryRewriteHeaders(Message message, boolean isMapped) {
+        Subject copy = MqttLinkSubjects.copyOf(message);
+        return copy != null && (isMapped || !receivesMqttCopy.test(copy))
+                ? withoutMqttCopy(message)
+                : tryBindRequestInfo(message);
+    }
+
+    private static Message withoutMqttCopy(Message message) {
+        return HeaderBlocks.replace(message, MqttLinkSubjects.headersWithoutCopy(message));
     }
 
     /** Routes, gateways and the leaf links of the system account may speak for all accounts. */

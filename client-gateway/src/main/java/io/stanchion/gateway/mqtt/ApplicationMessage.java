@@ -1,5 +1,7 @@
 package io.stanchion.gateway.mqtt;
 
+import static io.stanchion.gateway.core.MqttLinkSubjects.HEADER_START;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
@@ -25,9 +27,8 @@ public record ApplicationMessage(
         boolean retain,
         @Nullable ByteBuf largePayload) {
     /** As in nats-server, this header tells NATS subscribers the QoS. */
-    static final String HEADER_START = "NATS/1.0\r\nNmqtt-Pub:";
-
     private static final String PREFIX = "$MQTT.msgs.";
+
     private static final Subject PREFIX_BYTES = Subject.of(PREFIX);
 
     /** With one more token, the single pattern {@code a.>} selects the topics of {@code a/#}, which include {@code a}. */

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  *
  * <p>A subscription with a consumer must ignore the copy of a stored message. But after an import or a republish, the copy is all that it gets. So a
  * header has a checksum of the cluster, the account and the subject under which the message is stored. If linked servers store the message too,
- * checksums of the subject and of the cluster follow.
+ * checksums of the subject and of the cluster follow. A link that does not carry the copy for the stores removes these two.
  */
 final class RoutedCopies {
     static final String QOS = "Nmqtt-Pub";
@@ -29,8 +29,6 @@ final class RoutedCopies {
 
     /** The flags of the PUBLISH packet of a retained message, in hexadecimal. A minus precedes them if the payload is empty. */
     static final String RETAINED_FLAGS = "Nmqtt-RFlags";
-
-    private static final String STORED = "Nmqtt-Stored";
 
     /** The QoS and the checksums are the first headers. */
     private static final int MARKS_BYTES_MAX = 80;
@@ -50,7 +48,7 @@ final class RoutedCopies {
     /** @param messageId lets a stream recognize a repeat; empty for none */
     void route(ApplicationMessage message, String messageId, PublishingClient sender, Consumer<Message> subscribers) {
         Subject subject = message.subject();
-        String start = ApplicationMessage.HEADER_START + message.qos() + "\r\n";
+        String start = MqttLinkSubjects.HEADER_START + message.qos() + "\r\n";
         String end = (messageId.isEmpty() ? "" : MESSAGE_ID + ":" + messageId + "\r\n") + "\r\n";
         if (message.retain()) {
             tryShare(MqttLinkSubjects.RETAINED, retainedHeaders(message), message);
@@ -58,7 +56,7 @@ final class RoutedCopies {
         String mark = "";
         if (message.qos() > 0) {
             boolean isShared = tryShare(MqttLinkSubjects.MESSAGES, start + end, message);
-            mark = STORED + ":" + checksum(place, subject)
+            mark = MqttLinkSubjects.STORED_HEADER + ":" + checksum(place, subject)
                     + (isShared ? "." + checksum(ANY_PLACE, subject) + clusterMark : "") + "\r\n";
         }
         lend(subject, start + mark + end, message, sender, copy -> {
@@ -102,7 +100,7 @@ final class RoutedCopies {
         if (!qos.equals("1") && !qos.equals("2")) {
             return false;
         }
-        String[] marks = headers.text(STORED).split("\\.", -1);
+        String[] marks = headers.text(MqttLinkSubjects.STORED_HEADER).split("\\.", -1);
         PublishingClient sender = message.sender();
         if (marks[0].equals(checksum(place, message.subject()))) {
             return true;

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
@@ -115,7 +116,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     /** The payload is the stream sequence. */
     void deliver(long delivery, long sequence, int qos) {
-        String headers = ApplicationMessage.HEADER_START + qos + "\r\n\r\n";
+        String headers = MqttLinkSubjects.HEADER_START + qos + "\r\n\r\n";
         router.publish(new Message(
                 Subject.of(MqttStore.deliverSubject("s_1")),
                 Subject.of("$JS.ACK.$MQTT_sessions.s_1.1." + sequence + "." + delivery + ".0.0@$MQTT.msgs.a.$"),

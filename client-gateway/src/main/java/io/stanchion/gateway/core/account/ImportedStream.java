@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.account;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.Subscriber;
@@ -172,7 +173,10 @@ final class ImportedStream {
         /** A stream checks the rights of the sender. It answers in this account, where the publisher listens only through a further import. */
         private Message forSubscriber(Message message) {
             if (scope == SubscriptionScope.CLUSTER) {
-                return imported(message);
+                // The sender tells an MQTT session that its account has not stored the message.
+                return message.sender() == null || MqttLinkSubjects.copyOf(message) == null
+                        ? imported(message)
+                        : imported(message).withSender(new ExportingClient(ImportedStream.this, message));
             }
             Subject reply = message.reply();
             boolean keepsReply = reply != null

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionOwner;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -10,6 +11,7 @@ import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RouterLink;
+import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.Login;
 import java.util.List;
@@ -77,7 +79,18 @@ final class ImportedStreamLink implements LinkPeer {
     @Override
     public void send(Message message, List<Subject> queueGroups, String spokeCluster) {
         ExportFanOutLimiter.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
-        Backpressure.export(() -> peer.send(stream.imported(message), queueGroups, ""));
+        Message imported = stream.imported(message);
+        Subject copy = MqttLinkSubjects.copyOf(imported);
+        if (copy == null || stream.definition().mapping().target().covers(copy)) {
+            Backpressure.export(() -> peer.send(imported, queueGroups, ""));
+            return;
+        }
+        Message marked = HeaderBlocks.replace(imported, MqttLinkSubjects.headersWithoutCopy(imported));
+        try {
+            Backpressure.export(() -> peer.send(marked, queueGroups, ""));
+        } finally {
+            marked.content().release();
+        }
     }
 
     @Override

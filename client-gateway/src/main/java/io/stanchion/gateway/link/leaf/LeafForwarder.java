@@ -58,6 +58,7 @@ final class LeafForwarder implements InterestFilter {
         this.isOfSystem = account.equals(context.accounts().system());
         this.binding = link.bind(
                 account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
+        binding.expectMqttCopies(copy -> rules.announces(copy, null));
     }
 
     LinkAccountBinding binding() {

@@ -73,6 +73,7 @@ final class RouteAccountBinder {
     private LinkAccountBinding newBinding(Account account, InterestFilter filter) {
         LinkAccountBinding binding =
                 link.bind(account, HopKind.ROUTE, "", Login.ANONYMOUS, message -> permissions.sends(message.subject()));
+        binding.expectMqttCopies(copy -> permissions.announces(copy, null));
         if (peer.hasMessageOrigins()) {
             binding.sendSpokeClusters();
         }

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 record RoutePermissions(SubjectRules imports, SubjectRules exports, SubjectRules peerExports) {
     boolean announces(Subject pattern, @Nullable Subject queue) {
-        return imports.permits(pattern, queue) && peerExports.permits(pattern, queue);
+        return permitsInterest(imports, pattern, queue) && permitsInterest(peerExports, pattern, queue);
     }
 
     boolean acceptsInterest(Subject pattern, @Nullable Subject queue) {
-        return exports.permits(pattern, queue);
+        return permitsInterest(exports, pattern, queue);
     }
 
     boolean receives(Subject subject) {
@@ -38,6 +38,11 @@ record RoutePermissions(SubjectRules imports, SubjectRules exports, SubjectRules
         return new Permissions(imports, exports, 0, 0);
     }
 
+    /** Interest in MQTT copies needs no entry in an allow list. Each copy is checked by the subject behind its prefix. */
+    private static boolean permitsInterest(SubjectRules rules, Subject pattern, @Nullable Subject queue) {
+        return MqttLinkSubjects.contains(pattern) ? !rules.denies(pattern, queue) : rules.permits(pattern, queue);
+    }
+
     /** An entry for one queue group lets the message pass, because the interest of all other subscribers was filtered. */
     private static boolean passes(SubjectRules rules, Subject subject) {
         List<SubjectRules.Entry> allow = rules.allow();
@@ -48,7 +53,7 @@ record RoutePermissions(SubjectRules imports, SubjectRules exports, SubjectRules
         Subject copied = MqttLinkSubjects.publishedIn(plain);
         return !rules.denies(plain, null)
                 && (copied == null || !rules.denies(copied, null))
-                && (allow == null || matchesAny(allow, plain));
+                && (allow == null || matchesAny(allow, plain) || (copied != null && matchesAny(allow, copied)));
     }
 
     private static boolean matchesAny(List<SubjectRules.Entry> entries, Subject subject) {

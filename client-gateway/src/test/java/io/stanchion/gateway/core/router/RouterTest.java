@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
@@ -428,5 +429,18 @@ class RouterTest {
         public void forward(MessagePage page) {
             pages.add(page);
         }
+    }
+
+    @Test
+    void shouldGiveAnMqttCopyOnlyToAStreamThatNamesItsPrefix() {
+        List<String> receivers = new ArrayList<>();
+        for (String pattern : List.of("*.>", "*.msgs.>", "$MQTT.>", "$MQTT.msgs.>")) {
+            router.subscribe(Subject.of(pattern), null, SubscriptionScope.STREAM, message -> receivers.add(pattern));
+            subscribe(pattern, null, message -> receivers.add("client"));
+        }
+
+        router.publish(message("$MQTT.msgs.a").withSender(MqttLinkSubjects.SENDER));
+
+        assertThat(receivers).containsExactly("$MQTT.msgs.>");
     }
 }

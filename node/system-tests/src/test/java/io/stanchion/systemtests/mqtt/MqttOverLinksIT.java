@@ -29,6 +29,7 @@ import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,44 @@ class MqttOverLinksIT extends MqttTestBase {
             publish(writer, "in", "x", 0);
             publish(writer, "marker", "y", 0);
             device.expect("marker=y q1");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HUB", "SPOKE"})
+    void shouldDeliverWithQos0WhatAnAllowListOrAnImportSeparatesFromItsCopy(LinkKind kind, @TempDir Path directory)
+            throws Exception {
+        String accounts = """
+                no_auth_user: a
+                accounts {
+                  A { jetstream: enabled, exports: [{ stream: "probe.>" }], users: [{ user: a, password: p },
+                      { user: leaf, password: p, permissions: { publish: %1$s, subscribe: %1$s } }] }
+                  B { jetstream: enabled, imports: [{ stream: { account: A, subject: "probe.>" } }], users: [{ user: b, password: p }] }
+                }
+                """.formatted("[plain, 'probe.>', '$MQTT.msgs.probe.>']");
+        UnaryOperator<String> restricted =
+                link -> accounts + link.replace("nats://", "nats://leaf:p@").replace("{ urls", "{ account: A, urls");
+        String settings = "jetstream { domain: far, store_dir: '%s' }\nmqtt { %s }\n"
+                .formatted(directory, LinkKind.listen(ports.get(4)));
+        try (ReferenceServer far = ReferenceServer.start(
+                        ReferenceServer.Version.LATEST, "far", settings + restricted.apply(farSide(kind)));
+                TestCluster near = TestCluster.startWith(
+                        inDomain("near") + restricted.apply(kind.ofNode(ports.get(0), ports.get(3))),
+                        1,
+                        NO_STREAMING)) {
+            int port = portOf(near.awaitLeader());
+            RawMqttClient importer =
+                    subscribed(connect(port, CLEAN | RawMqttClient.LOGIN, "", "b", "p"), "probe/both", 1);
+            RawMqttClient reader = subscribed(subscribed(connect(port, CLEAN, ""), "plain", 1), "probe/both", 1);
+            awaitPath(ports.get(4), port);
+            RawMqttClient writer = connect(ports.get(4), CLEAN, "");
+
+            publish(writer, "plain", "x", 0);
+            reader.expect("plain=x q0");
+            publish(writer, "probe/both", "x", 0);
+            reader.expect("probe/both=x q1");
+            importer.expect("probe/both=x q0");
+            assertThat(far.log()).doesNotContain("Violation");
         }
     }
 
