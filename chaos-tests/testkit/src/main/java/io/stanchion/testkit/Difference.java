@@ -441,8 +441,8 @@ public enum Difference {
             "A status is no message. No permission has checked these subjects."),
     REPUBLISH_CHAIN(
             Area.COPIES,
-            "Stores a republished message in another stream however often it was republished, also in a loop.",
-            "Stores it only if it was republished at most 8 times, and logs the drop.",
+            "Stores a republished or delivered message in another stream after any number of such hops, also in a loop.",
+            "Stores it for at most 8 hops, and logs the drop. Adds the header `Nats-Delivered-To` to a stored delivery to count them.",
             "A loop would fill the log."),
     SOURCE_CYCLES(
             Area.COPIES,

@@ -25,7 +25,7 @@ public final class RepublishSender {
     /** Any user may have configured the stream, so a streaming inbox must not trust its messages. */
     private static final AuthorizedRecipient UNTRUSTED = AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
 
-    /** No stream stores a message that was republished more often. */
+    /** No stream stores a message that was republished, or delivered to a stream, more often. */
     static final int HOPS_MAX = 8;
 
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
@@ -95,10 +95,10 @@ public final class RepublishSender {
         return true;
     }
 
-    /** Whether streams have republished this message so often that they probably form a cycle. Each time adds the same headers again. */
+    /** Whether streams have passed this message on so often that they probably form a cycle. Each time adds the same headers again. */
     static boolean isInCycle(Message message) {
         return message.headers().lines().stream()
-                        .filter(line -> line.startsWith(LAST_SEQUENCE))
+                        .filter(line -> line.startsWith(LAST_SEQUENCE) || line.startsWith(StoredHeaders.DELIVERED_TO))
                         .count()
                 > HOPS_MAX;
     }

@@ -11,7 +11,14 @@ import java.util.List;
 /** Adds and removes headers of a stored message. */
 public final class StoredHeaders {
 
+    static final String DELIVERED_TO = "Nats-Delivered-To";
+
     private StoredHeaders() {}
+
+    /** A copy of the delivery of a consumer, with one more line for {@link RepublishSender#isInCycle}. Its content must be released. */
+    static Message withHop(Message delivery, String stream) {
+        return HeaderBlocks.replace(delivery, delivery.headers().with(HeaderBlock.line(DELIVERED_TO, stream)));
+    }
 
     /** The headers of a copy that a mirror stores. */
     public static ByteString ofMirror(ByteString stored) {

@@ -105,7 +105,24 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             return true;
         }
         Subject reply = routed.reply();
-        Message message = reply != null && JetStreamDelivery.isAckSubject(reply) ? ofDelivery(routed) : routed;
+        boolean hasAckSubject = reply != null && JetStreamDelivery.isAckSubject(reply);
+        Message message = hasAckSubject ? ofDelivery(routed) : routed;
+        if (!hasAckSubject || routed.headerBytes() > HeaderBlock.STORED_BYTES_MAX) {
+            rewriteAndTake(message, trace);
+            return true;
+        }
+        Message counted = StoredHeaders.withHop(message, command.getName());
+        try {
+            if (checkHops(counted)) {
+                rewriteAndTake(counted, trace);
+            }
+            return true;
+        } finally {
+            counted.content().release();
+        }
+    }
+
+    private void rewriteAndTake(Message message, @Nullable MessageTrace trace) {
         Subject fastBatch = RequestInfoHeader.fastBatchReplyOf(message);
         Message rewritten = message.headerBytes() == 0 ? null : tryRewriteHeaders(message);
         if (rewritten != null) {
@@ -117,7 +134,6 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
         } else {
             take(message, fastBatch, trace);
         }
-        return true;
     }
 
     private boolean isStorable(Subject subject) {
@@ -137,20 +153,25 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
         return !context.log().isSaturated();
     }
 
-    private boolean admitsFromServer(Message message) {
+    private boolean checkHops(Message message) {
         if (RepublishSender.isInCycle(message)) {
             context.router()
                     .limitCounters()
                     .record(
                             Limit.REPUBLISH_CYCLE,
-                            "stream {} does not store a message that was republished more than {} times; remove the cycle of republish destinations",
+                            "stream {} does not store a message that streams have passed on more than {} times; remove the cycle of republish destinations or deliver subjects",
                             fullName,
                             RepublishSender.HOPS_MAX);
             return false;
         }
+        return true;
+    }
+
+    private boolean admitsFromServer(Message message) {
         boolean isStatus = message.headerBytes() == message.content().readableBytes()
                 && message.headers().toString().startsWith("NATS/1.0 ");
         return !isStatus
+                && checkHops(message)
                 && (!ServerSender.is(message.originalSender(), ServerSender.Kind.ADDRESSED)
                         || storesDeliveriesTo(message.subject()));
     }

@@ -75,6 +75,23 @@ class JetStreamCopiesIT {
         get(js, "T", 1).has("'message':{'subject':'t.a'}");
     }
 
+    @JetStreamCheck(differs = Difference.REPUBLISH_CHAIN)
+    void shouldEndALoopOfPushConsumers(JetStreamClient js) throws IOException {
+        js.createNamed("S", "'subjects':['s'],'max_msgs':100").succeeds();
+        js.createNamed("T", "'subjects':['t'],'max_msgs':100").succeeds();
+        String consumer = "'stream_name':'%s','config':{'durable_name':'C','ack_policy':'none','deliver_subject':'%s'}";
+        js.api("CONSUMER.CREATE.S.C", consumer.formatted("S", "t")).succeeds();
+        js.store("s");
+        eventually(() -> get(js, "T", 1).succeeds());
+        assertThat(headers(js, "T", 1)).contains("Nats-Delivered-To: T");
+
+        js.api("CONSUMER.CREATE.T.C", consumer.formatted("T", "s")).succeeds();
+        awaitState(js, "S", "'last_seq':5");
+        js.store("s");
+        awaitState(js, "S", "'last_seq':10");
+        awaitState(js, "T", "'last_seq':8");
+    }
+
     @JetStreamCheck
     void shouldStoreTheTransformedSubject(JetStreamClient js) throws IOException {
         js.tryCreateStream("'subject_transform':{'src':'s..a','dest':'y'}").fails(400, 10155);
