@@ -37,7 +37,12 @@ public record ConnectionLimits(
         return writeDeadlineMillis + ((bytes * 1000) >> 20);
     }
 
-    /** The same for a link, which must move 8 KB per second. A WebSocket frame of 1 MB may be incomplete. */
+    /** How often a link that has exceeded the time of a client is checked. */
+    long linkCheckMillis() {
+        return Math.min(writeDeadlineMillis, 1000);
+    }
+
+    /** The time for a link while no other account waits for memory: 8 KB per second. A WebSocket frame of 1 MB may be incomplete. */
     long linkTransferMillis(long bytes) {
         return writeDeadlineMillis + (bytes + (1 << 20)) / 8;
     }

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.wire.LargePayloadCollector;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +104,7 @@ public final class LargeMessageReader implements LargePayloadCollector {
 
     private void onGranted(Arrival granted, LargeMessageMemory.Reservation reservation) {
         if (granted == arrival) {
-            granted.buffer = new ChunkedBuffer(() -> {
+            granted.buffer = new ChunkedBuffer(reservation, () -> {
                 reservation.release();
                 loopContext.tryExecute(() -> onReleased(granted));
             });
@@ -127,12 +128,14 @@ public final class LargeMessageReader implements LargePayloadCollector {
         if (earnedMillis > 0) {
             checkProgress(watched, watched.receivedBytes, earnedMillis);
         } else if (connection.mayArriveSlowly()
+                && !Objects.requireNonNull(watched.reservation).delaysAnotherAccount()
                 && TimeUnit.NANOSECONDS.toMillis(gateway.nanoTime() - watched.grantedNanos)
                         < gateway.limits().linkTransferMillis(watched.receivedBytes)) {
-            checkProgress(watched, watched.receivedBytes, gateway.limits().transferMillis(0));
+            checkProgress(watched, watched.receivedBytes, gateway.limits().linkCheckMillis());
         } else {
             connection.failAsStale(
-                    "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second, and a link 8 KB");
+                    "a large message arrives too slowly; after write_deadline, a client must send 1 MB per second, and a link 8 KB,"
+                            + " or 1 MB while another account waits for memory");
         }
     }
 

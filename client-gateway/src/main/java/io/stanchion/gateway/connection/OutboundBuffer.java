@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.DeliveryQueue;
 import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.LargeMessageMemory;
 import io.stanchion.gateway.wire.MessageLine;
 import io.stanchion.limit.IsolatedFaults.Unit;
 import java.util.ArrayDeque;
@@ -297,21 +298,30 @@ public final class OutboundBuffer {
         finishChunk();
         chunks.add(content.retainedSlice(content.writerIndex() - contentBytes, contentBytes));
         if (ChunkedBuffer.isChunked(content)) {
-            watchLarge(contentBytes);
+            watchLarge(contentBytes, ChunkedBuffer.reservationOf(content));
         }
     }
 
     /** Earlier messages extend the deadline only up to the limit of pending bytes. With many subscriptions, it would otherwise be hours away. */
-    private void watchLarge(int contentBytes) {
+    private void watchLarge(int contentBytes, LargeMessageMemory.@Nullable Reservation reservation) {
         long queuedBytes = largeBytes.addAndGet(contentBytes);
         long dueBytes = Math.min(queuedBytes, Math.max(contentBytes, pendingMaxBytes));
-        long millis = slowWrites == null
-                ? limits.transferMillis(dueBytes)
-                : limits.linkTransferMillis(dueBytes + bufferBytes());
-        long end = takenLargeBytes + queuedBytes;
+        long millis = limits.transferMillis(dueBytes);
+        long extraMillis = slowWrites == null ? 0 : limits.linkTransferMillis(dueBytes + bufferBytes()) - millis;
+        checkLarge(takenLargeBytes + queuedBytes, millis, extraMillis, reservation);
+    }
+
+    /** @param extraMillis further time, which ends when another account waits for the memory */
+    private void checkLarge(
+            long end, long millis, long extraMillis, LargeMessageMemory.@Nullable Reservation reservation) {
         Runnable check = () -> {
-            if (takenLargeBytes < end && !disposed) {
+            if (takenLargeBytes >= end || disposed) {
+                return;
+            }
+            if (extraMillis <= 0 || (reservation != null && reservation.delaysAnotherAccount())) {
                 drop.accept(CloseReason.SLOW_CONSUMER_WRITE_DEADLINE);
+            } else {
+                checkLarge(end, limits.linkCheckMillis(), extraMillis - limits.linkCheckMillis(), reservation);
             }
         };
         var unused = loopContext.loop().schedule(check, millis, TimeUnit.MILLISECONDS);

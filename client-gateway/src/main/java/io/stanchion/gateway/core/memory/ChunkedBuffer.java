@@ -7,6 +7,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a large message, in many small arrays. One array of this size would need contiguous heap, which can take a full garbage
@@ -22,24 +23,39 @@ public final class ChunkedBuffer extends CompositeByteBuf {
     public static final int CHUNK_BYTES = 250 << 10;
 
     private final Runnable onReleased;
+    private final LargeMessageMemory.@Nullable Reservation reservation;
 
     /** Shared with the buffers that are made of this one. */
     private final AtomicReference<CompletableFuture<Void>> transfers;
 
     /** @param onReleased called once, on the thread that releases the buffer last; must not block */
     public ChunkedBuffer(Runnable onReleased) {
-        this(onReleased, new AtomicReference<>(CompletableFuture.completedFuture(null)));
+        this(null, onReleased);
     }
 
-    private ChunkedBuffer(Runnable onReleased, AtomicReference<CompletableFuture<Void>> transfers) {
+    /** @param reservation the memory of the content, which {@code onReleased} must release */
+    public ChunkedBuffer(LargeMessageMemory.@Nullable Reservation reservation, Runnable onReleased) {
+        this(reservation, onReleased, new AtomicReference<>(CompletableFuture.completedFuture(null)));
+    }
+
+    private ChunkedBuffer(
+            LargeMessageMemory.@Nullable Reservation reservation,
+            Runnable onReleased,
+            AtomicReference<CompletableFuture<Void>> transfers) {
         super(UnpooledByteBufAllocator.DEFAULT, false, Integer.MAX_VALUE);
         this.onReleased = onReleased;
         this.transfers = transfers;
+        this.reservation = reservation;
     }
 
     /** Whether this is such a buffer, or a slice of one. */
     public static boolean isChunked(ByteBuf content) {
         return content instanceof ChunkedBuffer || content.unwrap() instanceof ChunkedBuffer;
+    }
+
+    /** The memory of chunked content; null if it is not known. */
+    public static LargeMessageMemory.@Nullable Reservation reservationOf(ByteBuf content) {
+        return sourceOf(content).reservation;
     }
 
     private static ChunkedBuffer sourceOf(ByteBuf content) {
@@ -48,7 +64,7 @@ public final class ChunkedBuffer extends CompositeByteBuf {
 
     /** The head, followed by chunked content, which is retained and not copied. The caller releases the result. */
     public static ByteBuf join(byte[] head, ByteBuf content) {
-        ChunkedBuffer joined = new ChunkedBuffer(() -> {}, sourceOf(content).transfers);
+        ChunkedBuffer joined = new ChunkedBuffer(reservationOf(content), () -> {}, sourceOf(content).transfers);
         joined.append(head);
         return joined.addComponent(true, content.retainedSlice());
     }

@@ -101,7 +101,7 @@ public final class LargeMessageMemory {
                 granted.add(next);
             }
         }
-        granted.forEach(reservation -> reservation.onGranted.accept(reservation));
+        granted.forEach(Reservation::report);
     }
 
     /** Chosen without regard to the free memory, so that smaller messages cannot starve a larger one. */
@@ -109,9 +109,7 @@ public final class LargeMessageMemory {
         Reservation next = null;
         for (Deque<Reservation> ofUser : waiting.values()) {
             Reservation first = ofUser.element();
-            long held = taken.ofUser(first.owner);
-            boolean isWithinShare = held == 0 || held + first.bytes <= maxBytes / 2;
-            if (isWithinShare && (next == null || taken.ofAccount(first.owner) < taken.ofAccount(next.owner))) {
+            if (first.isWithinShare() && (next == null || taken.ofAccount(first.owner) < taken.ofAccount(next.owner))) {
                 next = first;
             }
         }
@@ -127,7 +125,9 @@ public final class LargeMessageMemory {
     public final class Reservation {
         private final Owner owner;
         private final int bytes;
-        private final Consumer<Reservation> onGranted;
+
+        /** Dropped after the call, so that a timer with this reservation does not keep the message on the heap. */
+        private Consumer<Reservation> onGranted;
 
         /** Guarded by the lock. */
         private boolean isHeld;
@@ -136,6 +136,28 @@ public final class LargeMessageMemory {
             this.owner = owner;
             this.bytes = bytes;
             this.onGranted = onGranted;
+        }
+
+        private void report() {
+            Consumer<Reservation> listener = onGranted;
+            onGranted = reported -> {};
+            listener.accept(this);
+        }
+
+        private boolean isWithinShare() {
+            long held = taken.ofUser(owner);
+            return held == 0 || held + bytes <= maxBytes / 2;
+        }
+
+        /** Whether a message of another account waits for memory, and not just for its user's share. */
+        public boolean delaysAnotherAccount() {
+            synchronized (lock) {
+                return isHeld
+                        && waiting.values().stream()
+                                .map(Deque::element)
+                                .anyMatch(first -> first.isWithinShare()
+                                        && !first.owner.account().equals(owner.account()));
+            }
         }
 
         /** Returns the memory, or leaves the queue. May be called repeatedly. A concurrent grant may still be reported afterwards. */

@@ -84,4 +84,18 @@ class LargeMessageMemoryTest {
         assertThat(MemoryPlan.ofWholeHeap().largeMessageProblem(Integer.MAX_VALUE))
                 .contains("set STANCHION_HEAP to 65536m");
     }
+
+    @Test
+    void shouldTellWhetherAMessageDelaysAnotherAccount() {
+        Reservation slow = reserve("A", "leaf", 50);
+        reserve("B", "greedy", 40);
+        reserve("B", "greedy", 40);
+        reserve("A", "neighbour", 40);
+        assertThat(slow.delaysAnotherAccount()).isFalse();
+
+        Reservation other = reserve("C", "other", 40);
+        assertThat(slow.delaysAnotherAccount()).isTrue();
+        other.release();
+        assertThat(slow.delaysAnotherAccount()).isFalse();
+    }
 }

@@ -130,7 +130,7 @@ final class LargeDeliveries {
 
         void load(LargeMessageMemory.Reservation granted) {
             waiting = null;
-            ChunkedBuffer content = new ChunkedBuffer(() -> {
+            ChunkedBuffer content = new ChunkedBuffer(granted, () -> {
                 granted.release();
                 leader.execute(this::end);
             });

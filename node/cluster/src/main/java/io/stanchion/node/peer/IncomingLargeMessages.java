@@ -53,7 +53,7 @@ final class IncomingLargeMessages {
                 offer.getBytes(),
                 granted -> answers.accept(
                         MeshReply.newBuilder().setAccepted(number).build()));
-        incomplete.put(number, new Incomplete(offer, new ChunkedBuffer(reservation::release)));
+        incomplete.put(number, new Incomplete(offer, new ChunkedBuffer(reservation, reservation::release)));
     }
 
     /** @param receiver gets the message if this is its last chunk. The content is only lent */
