@@ -318,7 +318,7 @@ public final class LinkAccountBinding {
     /** Event loop: publishes a message of a leaf link to which a mapping applies. Without a destination, it is only traced. */
     public void deliverMapped(MessageFrame frame, @Nullable Subject destination, @Nullable Subject reply) {
         Message message = new Message(frame.subject(), reply, frame.headerBytes(), frame.content(), null, sender);
-        Message bound = tryRewriteHeaders(message, !frame.subject().equals(destination));
+        Message bound = tryRewriteHeaders(message, destination != null && !destination.equals(frame.subject()));
         try {
             deliverMapped(bound == null ? message : bound, destination);
         } finally {
