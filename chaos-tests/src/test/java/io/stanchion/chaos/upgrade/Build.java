@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 record Build(String name, Path launcher, Path jars) {
     /** The commit from which the suite upgrades. CONTRIBUTING.md says when it may move forward. */
-    private static final String BASELINE = "e9243fb891d04fc4f53a1e4809b3267789e960b1";
+    private static final String BASELINE = "e269e02657f1e8c37cfb00e74a5f0d14acabf167";
 
     /** The build may have to download the dependencies of its time. */
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
