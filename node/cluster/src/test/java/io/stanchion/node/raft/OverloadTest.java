@@ -58,7 +58,10 @@ class OverloadTest extends LogFixture {
         }
         turn();
         assertThat(inFlightAfterAnswerIn(1)).isEqualTo(3);
-        TestPublication large = new TestPublication("orders", "other", "x".repeat(100_000));
+        // A random factor maps clients to flows. Hashes that differ only in the top bit never share a flow.
+        String other = "polygenelubricantsme";
+        assertThat(other.hashCode()).isEqualTo("me".hashCode() ^ Integer.MIN_VALUE);
+        TestPublication large = new TestPublication("orders", other, "x".repeat(100_000));
         log.publish(large);
 
         for (int i = 0; i < 8; i++) {
