@@ -7,11 +7,21 @@ package io.stanchion.testkit;
  * <p>A difference that loses a message or breaks a working application is a bug: an entry does not resolve it.
  */
 public enum Difference {
-    MISSING_CLIENT_SETTINGS(
+    MISSING_FLAGS(
             Area.SETTINGS,
-            "Has trusted `proxies` with `proxy_required`, `no_header_support`, a `resolver` of type `cache`, and the flag `-test_reload`.",
-            "Refuses to start with them, and says what to do instead.",
-            "They are not implemented. Ignoring them would change who may connect."),
+            "Has the flag `-test_reload`, and `optional` as a value of `-tlsverify`.",
+            "Refuses to start with them.",
+            "`-t` checks a file, and `verify: optional` works in the block `tls`."),
+    HEADERS_OFF(
+            Area.SETTINGS,
+            "With `no_header_support`, also removes the headers of messages that cross its links.",
+            "Turns headers off only for its own clients.",
+            "Mirrors, sources and MQTT need headers on links."),
+    RESOLVER_CACHE(
+            Area.SETTINGS,
+            "Evicts JWTs from a resolver of type `cache` at its `limit` and `ttl`, and skips updates of accounts that it does not use.",
+            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes.",
+            "Clients can log in while the link is down, and a missed revocation arrives later."),
     PROXY_HEADER_CHECKS(
             Area.SETTINGS,
             "Skips up to 64 KB of extensions in a PROXY header. With `handshake_first: true`, its first INFO has the `client_ip`.",
@@ -39,7 +49,7 @@ public enum Difference {
             "The store and the connections between nodes have another design."),
     MISSING_KEY_SETTINGS(
             Area.SETTINGS,
-            "Has `cert_store`, `optional` as a value of the flag `-tlsverify`, several `certs` for one dialled server, and a JetStream key from a `tpm`.",
+            "On Windows, has `cert_store`, and a JetStream key from a `tpm`.",
             "Refuses to start with them, and says what to do instead.",
             "They are not implemented. Ignoring them would weaken a protection."),
     CLUSTER_SECRET(
@@ -47,12 +57,6 @@ public enum Difference {
             "Forms a cluster over routes without a login.",
             "Needs [a secret or TLS](jetstream-cluster.md#the-secret) unless all routes are loopback addresses, and a second port.",
             "A peer can read and change all stored data."),
-    MISSING_LINK_SETTINGS(
-            Area.SETTINGS,
-            "Has `isolate_leafnode_interest`, `hub` and `proxy` in a leaf remote, `remotes` together with `gateway`, and"
-                    + " `insecure` for routes and gateways.",
-            "Refuses to start with them, and refuses a spoke with `hub: true` or `request_isolation`.",
-            "They are not implemented. Ignoring them would change where messages go."),
     ENCRYPTION_KEY(
             Area.SETTINGS,
             "Lets each server have its own JetStream `key`, and change it with `prev_key`.",
@@ -67,10 +71,9 @@ public enum Difference {
 
     LOGIN_MISTAKES(
             Area.LOGINS,
-            "Starts with an empty token, an empty password, a password without a user, or permissions beside"
-                    + " a single user.",
-            "Refuses to start. In a list, a `no_auth_user` and a user of `verify_and_map` may have an empty password.",
-            "Such a file protects less than it appears to."),
+            "Starts with an empty token, an empty password, or a password without a user, and then asks for no secret.",
+            "Refuses to start. Empty keys beside another login in the same `authorization` are ignored. In a list, a `no_auth_user` and a user of `verify_and_map` may have an empty password.",
+            "An empty variable would let everyone in. Without the key, the file starts and admits the same clients."),
     LOGIN_BY_NAME(
             Area.LOGINS,
             "Admits a user without a password by name at every port that does not map certificates.",
@@ -149,9 +152,9 @@ public enum Difference {
             "Java's TLS validates the certificates."),
     TLS_HOST_NAME(
             Area.TLS,
-            "Accepts a host name (SNI) that contains `_`.",
-            "On Java 17, refuses a host name that contains `_` or ends with a dot. Give clients another name of the node.",
-            "Java's TLS parses the name."),
+            "Accepts a host name (SNI) that contains `_`. A reload can give a port its second certificate.",
+            "On Java 17, refuses a name that contains `_` or ends with a dot if some port has several `certs`, or if the node is embedded. Otherwise it ignores SNI, so the first list of several `certs` needs a restart.",
+            "Java 17 either parses the name strictly, or ignores it in the whole process."),
     TLS_OWN_CERTIFICATE(
             Area.TLS,
             "Applies `verify_and_map` and `verify_cert_and_check_known_urls` of `cluster.tls` also to a peer with the server's own certificate.",
@@ -677,6 +680,11 @@ public enum Difference {
             "Changes no payload, and obeys that flag.",
             "Sparkplug makes the replacement optional, and forbids the flag."),
 
+    HUB_AND_GATEWAYS(
+            Area.LINKS,
+            "Does not keep a hub and the gateways informed of the subscriptions behind each other. But it passes on a message that it receives for another reason, such as a subscriber of its own.",
+            "Passes no message between a hub and a gateway, and warns at the start. Give the remote to each cluster that needs the hub.",
+            "Delivery would depend on unrelated subscribers, and each server that has one would send another copy."),
     LINK_COMPRESSION(
             Area.LINKS,
             "Compresses leaf links and routes, and has a pool of routes to each server.",

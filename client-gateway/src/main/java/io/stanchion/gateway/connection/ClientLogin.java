@@ -13,6 +13,7 @@ import io.stanchion.gateway.security.DelegatedLogin;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.ProxyProof;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.wire.Credentials;
@@ -51,6 +52,7 @@ final class ClientLogin {
     private final ClientAuthorizer authorizer;
     private final JwtLogin token;
     private final String nonce;
+    private final ProxyProof proxy = new ProxyProof();
 
     /** Null until the client is authenticated. */
     private volatile @Nullable User user;
@@ -83,7 +85,7 @@ final class ClientLogin {
     /** The question to an auth callout service that is in progress. */
     private @Nullable CalloutExchange callout;
 
-    /** Why the JWT of the client or its auth callout was refused; otherwise empty. */
+    /** Why the JWT of the client, its proxy or its auth callout was refused; otherwise empty. */
     private String refusal = "";
 
     private int violations;
@@ -108,7 +110,8 @@ final class ClientLogin {
         this.loopContext = loopContext;
         this.token = new JwtLogin(connection, name, gateway, port, loopContext);
         this.nonce = port.authenticator().needsNonce() ? Nkey.newNonce() : "";
-        become(port.authenticator().beforeConnect());
+        User guest = port.authenticator().beforeConnect();
+        become(guest == null || guest.requiresProxy() ? null : guest);
     }
 
     private void become(@Nullable User now) {
@@ -229,6 +232,16 @@ final class ClientLogin {
         }
     }
 
+    /** To be called before {@link #check}. */
+    void verifyProxy(String signature) {
+        proxy.verify(port.authenticator().proxies(), nonce, signature);
+    }
+
+    private boolean passesProxyCheck(boolean isRequired) {
+        refusal = proxy.refusal(port.authenticator().proxies(), isRequired);
+        return refusal.isEmpty();
+    }
+
     private boolean isCertificateLogin() {
         ServerTls tls = port.tls();
         return tls != null && tls.settings().mapsCertificates();
@@ -298,6 +311,10 @@ final class ClientLogin {
     }
 
     private void callOut(Authenticator authenticator, DelegatedLogin delegated, long startNanos, Runnable onAccepted) {
+        if (!passesProxyCheck(delegated.requiresProxy())) {
+            conclude(delegated.credentials(), null, startNanos, onAccepted);
+            return;
+        }
         passwordCheck = null;
         connection.pause();
         CalloutClient client =
@@ -551,11 +568,14 @@ final class ClientLogin {
 
     /** The client's user in the current configuration; null if the client may no longer be connected. */
     private @Nullable User renewed(User before) {
-        if (token.isUsed()) {
-            return token.renew();
-        }
         Authenticator present = port.authenticator();
-        return anonymous ? present.beforeConnect() : present.renewed(before);
+        User now;
+        if (token.isUsed()) {
+            now = token.renew();
+        } else {
+            now = anonymous ? present.beforeConnect() : present.renewed(before);
+        }
+        return now != null && passesProxyCheck(now.requiresProxy()) ? now : null;
     }
 
     /** Logs a permission or limit violation of the client. */

@@ -122,6 +122,10 @@ final class ClientProtocolHandler implements NatsSink {
         stats.onConnectAccepted(options.name(), options.lang(), options.version());
         subscriptions.removeAll();
         connected = true;
+        if (connection.port().info().requirements().noHeaders()) {
+            options.disableHeaders();
+        }
+        login.verifyProxy(options.takeProxySignature());
         login.check(options.takeCredentials(), this::onLoggedIn);
     }
 

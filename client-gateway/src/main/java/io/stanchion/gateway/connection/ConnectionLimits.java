@@ -10,6 +10,7 @@ package io.stanchion.gateway.connection;
  * @param subscriptionTokensMax maximum number of tokens in a subscription's subject; 0 means no limit
  * @param pingsOutMax maximum number of unanswered PINGs; at the next interval the connection is stale
  * @param writeDeadlineMillis time within which a write to the socket must complete
+ * @param retriesWrites whether that deadline ends the connection only if no byte has left meanwhile; large messages get more time, too
  */
 public record ConnectionLimits(
         int controlLineMaxBytes,
@@ -19,13 +20,38 @@ public record ConnectionLimits(
         int subscriptionTokensMax,
         long pingIntervalMillis,
         int pingsOutMax,
-        long writeDeadlineMillis) {
+        long writeDeadlineMillis,
+        boolean retriesWrites,
+        boolean allowsHeaders) {
 
     /** @throws IllegalArgumentException if {@code payloadMaxBytes} is greater than {@code pendingMaxBytes} */
     public ConnectionLimits {
         if (payloadMaxBytes > pendingMaxBytes) {
             throw new IllegalArgumentException("max_payload must not be greater than max_pending");
         }
+    }
+
+    /** With headers, and a strict write deadline. */
+    public ConnectionLimits(
+            int controlLineMaxBytes,
+            int payloadMaxBytes,
+            long pendingMaxBytes,
+            int subscriptionsMax,
+            int subscriptionTokensMax,
+            long pingIntervalMillis,
+            int pingsOutMax,
+            long writeDeadlineMillis) {
+        this(
+                controlLineMaxBytes,
+                payloadMaxBytes,
+                pendingMaxBytes,
+                subscriptionsMax,
+                subscriptionTokensMax,
+                pingIntervalMillis,
+                pingsOutMax,
+                writeDeadlineMillis,
+                false,
+                true);
     }
 
     public static ConnectionLimits defaults() {
@@ -56,7 +82,9 @@ public record ConnectionLimits(
                 subscriptionTokensMax,
                 pingIntervalMillis,
                 pingsOutMax,
-                writeDeadlineMillis);
+                writeDeadlineMillis,
+                retriesWrites,
+                allowsHeaders);
     }
 
     public ConnectionLimits withPayloadMaxBytes(int bytes) {
@@ -68,7 +96,9 @@ public record ConnectionLimits(
                 subscriptionTokensMax,
                 pingIntervalMillis,
                 pingsOutMax,
-                writeDeadlineMillis);
+                writeDeadlineMillis,
+                retriesWrites,
+                allowsHeaders);
     }
 
     public ConnectionLimits withPings(long intervalMillis, int outMax) {
@@ -80,10 +110,16 @@ public record ConnectionLimits(
                 subscriptionTokensMax,
                 intervalMillis,
                 outMax,
-                writeDeadlineMillis);
+                writeDeadlineMillis,
+                retriesWrites,
+                allowsHeaders);
     }
 
     public ConnectionLimits withWriteDeadlineMillis(long millis) {
+        return withWriteDeadline(millis, retriesWrites);
+    }
+
+    public ConnectionLimits withWriteDeadline(long millis, boolean retries) {
         return new ConnectionLimits(
                 controlLineMaxBytes,
                 payloadMaxBytes,
@@ -92,6 +128,8 @@ public record ConnectionLimits(
                 subscriptionTokensMax,
                 pingIntervalMillis,
                 pingsOutMax,
-                millis);
+                millis,
+                retries,
+                allowsHeaders);
     }
 }

@@ -95,8 +95,8 @@ public final class OutboundBuffer {
 
     private Runnable onProgress = () -> {};
 
-    /** Null for a client, which must read each batch within the write deadline. */
-    private @Nullable WriteProgress slowWrites;
+    /** Null if the other side must read each batch within the write deadline. */
+    private final @Nullable WriteProgress slowWrites;
 
     /** @param drop aborts the connection of a slow consumer; may be called on any thread, and more than once */
     public OutboundBuffer(
@@ -107,16 +107,12 @@ public final class OutboundBuffer {
         this.limits = limits;
         this.pendingMaxBytes = limits.pendingMaxBytes();
         this.writeDeadlineMillis = limits.writeDeadlineMillis();
+        this.slowWrites = limits.retriesWrites() ? new WriteProgress(socket) : null;
         this.deliveries = new DeliveryQueue<>(loopContext.beforeLogin());
         this.job = new ResumableJob(loopContext.beforeLogin().output(), Backpressure.Policy.NEVER, this::writeInTurn);
     }
 
-    /** For a link: the write deadline ends the connection only if no byte has left meanwhile. Large messages get more time, too. */
-    public void tolerateSlowWrites() {
-        slowWrites = new WriteProgress(socket);
-    }
-
-    /** Whether a write of a link waits for the socket, although the network has taken bytes within this time. */
+    /** Whether a retried write waits for the socket, although the network has taken bytes within this time. */
     public boolean isWritingSlowly(long millis) {
         return slowWrites != null && batchBytes > 0 && slowWrites.hasMoved(millis);
     }

@@ -27,7 +27,8 @@ public record DialSettings(
         long connectTimeoutMillis,
         long firstInfoTimeoutMillis,
         RetryPolicy retries,
-        WebSocketOffer webSocket) {
+        WebSocketOffer webSocket,
+        @Nullable DialProxy proxy) {
     public DialSettings {
         urls = List.copyOf(urls);
     }

@@ -2,6 +2,7 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.security.ocsp.OcspPeerCheck;
+import io.stanchion.gateway.security.tls.HostNames;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsSettings;
@@ -21,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class DialTls {
     /** Presents no certificate, and trusts the authorities of the JVM. */
     static final DialTls DEFAULT =
-            new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), Set.of(), "", null);
+            new DialTls(DialTls::newDefaultEngine, TlsSettings.OFF.timeoutMillis(), Set.of(), false, "", null);
 
     private final BiFunction<String, Integer, SSLEngine> engines;
     private final long timeoutMillis;
     private final Set<String> pinnedKeys;
+    private final boolean skipsVerification;
     private final String expectedHost;
     private final @Nullable OcspPeerCheck peerCheck;
 
@@ -33,6 +35,7 @@ public final class DialTls {
             BiFunction<String, Integer, SSLEngine> engines,
             long timeoutMillis,
             Set<String> pinnedKeys,
+            boolean skipsVerification,
             String expectedHost,
             @Nullable OcspPeerCheck peerCheck) {
         this.peerCheck = peerCheck;
@@ -40,11 +43,12 @@ public final class DialTls {
         this.engines = engines;
         this.timeoutMillis = timeoutMillis;
         this.pinnedKeys = pinnedKeys;
+        this.skipsVerification = skipsVerification;
     }
 
     /** @throws IOException if a file is unusable, with one line that names the setting */
     public static DialTls of(OutboundTlsSettings files, long timeoutMillis) throws IOException {
-        return new DialTls(files.newEngines(), timeoutMillis, files.pinnedKeys(), "", null);
+        return new DialTls(files.newEngines(), timeoutMillis, files.pinnedKeys(), files.skipsVerification(), "", null);
     }
 
     /** Mutual TLS with the certificate, the authorities and the pinned certificates of a listener. */
@@ -53,6 +57,7 @@ public final class DialTls {
                 listener::newClientEngine,
                 listener.settings().timeoutMillis(),
                 listener.settings().pinnedKeys(),
+                listener.settings().skipsVerification(),
                 "",
                 listener.peerCheck());
     }
@@ -72,12 +77,12 @@ public final class DialTls {
                 .map(LinkUrl::host)
                 .findFirst()
                 .orElse("");
-        return new DialTls(engines, timeoutMillis, pinnedKeys, host, peerCheck);
+        return new DialTls(engines, timeoutMillis, pinnedKeys, skipsVerification, host, peerCheck);
     }
 
     /** @param check of the other server's certificate; null for none */
     public DialTls withPeerCheck(@Nullable OcspPeerCheck check) {
-        return new DialTls(engines, timeoutMillis, pinnedKeys, expectedHost, check);
+        return new DialTls(engines, timeoutMillis, pinnedKeys, skipsVerification, expectedHost, check);
     }
 
     /** Empty if the URLs of the dialler decide. */
@@ -89,18 +94,29 @@ public final class DialTls {
         return timeoutMillis;
     }
 
-    MeteredSslHandler newHandler(String host, int port) {
+    /** The engine verifies the host name. */
+    SSLEngine newEngine(String host, int port) {
         SSLEngine engine = engines.apply(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    /** The caller must pass the certificates to {@link #checkServer} before it sends anything. */
+    MeteredSslHandler newHandler(String host, int port) {
+        SSLEngine engine = HostNames.isRefusedByJava(host) ? engines.apply(host, port) : newEngine(host, port);
+        engine.setUseClientMode(true);
         MeteredSslHandler handler = new MeteredSslHandler(engine, false, peerCheck);
         handler.setHandshakeTimeoutMillis(timeoutMillis);
         return handler;
     }
 
-    void checkServer(X509Certificate[] chain) throws CertificateException {
+    void checkServer(X509Certificate[] chain, String host) throws CertificateException {
+        if (HostNames.isRefusedByJava(host) && !skipsVerification) {
+            HostNames.verify(chain, host);
+        }
         ServerTls.checkPinned(pinnedKeys, chain);
     }
 }

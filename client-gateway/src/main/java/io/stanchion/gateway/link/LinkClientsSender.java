@@ -6,7 +6,6 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
-import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.wire.LinkJson;
 import io.stanchion.gateway.security.AddressLimitKey;
 import io.stanchion.proto.Login;
@@ -25,8 +24,7 @@ final class LinkClientsSender implements LinkAsSender {
         this.link = link;
         this.attachment = attachment;
         this.login = login;
-        this.permissions =
-                link.kind() == HopKind.LEAF || permissions.areAll() ? permissions : withChannels(permissions);
+        this.permissions = link.hasUser() || permissions.areAll() ? permissions : withChannels(permissions);
         this.serverKey = Objects.hash(attachment.key, link.serverName());
     }
 

@@ -1,7 +1,11 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.proxy.HttpProxyHandler;
+import io.netty.util.concurrent.GenericFutureListener;
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.net.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -21,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -161,9 +166,12 @@ public final class LinkDialler implements AutoCloseable {
             onFailed("no URL is known");
             return;
         }
-        context.lookups().execute(url.host(), () -> {
-            List<InetAddress> addresses = lookUp(url.host());
-            onControl(() -> connect(url, addresses.iterator(), "unknown host"));
+        DialSettings present = settings;
+        DialProxy proxy = present.proxy();
+        String host = (proxy == null ? url : proxy.url()).host();
+        context.lookups().execute(host, () -> {
+            List<InetAddress> addresses = lookUp(host);
+            onControl(() -> connect(present, url, addresses.iterator(), "unknown host"));
         });
     }
 
@@ -197,34 +205,49 @@ public final class LinkDialler implements AutoCloseable {
         }
     }
 
-    private void connect(LinkUrl url, Iterator<InetAddress> addresses, String lastFailure) {
+    private void connect(DialSettings present, LinkUrl url, Iterator<InetAddress> addresses, String lastFailure) {
         assert context.inControlLoop();
         if (ended.isDone()) {
             return;
         }
+        DialProxy proxy = present.proxy();
         if (!addresses.hasNext()) {
-            onFailed(url.address() + ": " + lastFailure);
+            onFailed(url.address() + (proxy == null ? "" : " through the proxy " + proxy.url()) + ": " + lastFailure);
             return;
         }
-        DialSettings present = settings;
         LinkEndpoint endpoint = new LinkEndpoint.Dialled(
                 present, url, certifiedHost(url), hadTls, closed -> onControl(() -> onEnded(present, url, closed)));
-        context.server()
-                .eventLoops()
-                .connect(
-                        new InetSocketAddress(addresses.next(), url.port()),
-                        present.connectTimeoutMillis(),
-                        pipeline -> pipeline.addLast(new LinkSocketHandler(() -> open(pipeline.channel(), endpoint))))
+        Consumer<ChannelPipeline> begin =
+                pipeline -> pipeline.addLast(new LinkSocketHandler(() -> open(pipeline.channel(), endpoint)));
+        GenericFutureListener<io.netty.util.concurrent.Future<Object>> retryOnFailure = result -> {
+            if (!result.isSuccess()) {
+                onControl(() -> connect(present, url, addresses, reasonOf(result.cause())));
+            }
+        };
+        EventLoops loops = context.server().eventLoops();
+        if (proxy == null) {
+            loops.connect(new InetSocketAddress(addresses.next(), url.port()), present.connectTimeoutMillis(), begin)
+                    .addListener(retryOnFailure);
+            return;
+        }
+        HttpProxyHandler tunnel = proxy.newHandler(
+                new InetSocketAddress(addresses.next(), proxy.url().port()));
+        loops.connect(
+                        InetSocketAddress.createUnresolved(url.host(), url.port()),
+                        proxy.timeoutMillis(),
+                        begin.andThen(pipeline -> proxy.addTls(pipeline.addFirst(tunnel))))
+                .addListener(retryOnFailure)
                 .addListener(connected -> {
-                    if (!connected.isSuccess()) {
-                        onControl(() -> connect(url, addresses, reasonOf(connected.cause())));
+                    if (connected.isSuccess()) {
+                        tunnel.connectFuture().addListener(retryOnFailure);
                     }
                 });
     }
 
-    /** Netty puts the system call before the reason, and the address after it. */
+    /** Netty puts the system call or the proxy before the reason, and the address after it. */
     private static String reasonOf(Throwable failure) {
         return String.valueOf(failure.getMessage())
+                .replaceFirst("^.* => \\S+, ", "")
                 .replaceFirst("^.*failed(?: with error\\(-?\\d+\\))?: ", "")
                 .replaceFirst(": \\S*/.*$", "");
     }

@@ -12,6 +12,7 @@ import java.util.UUID;
  */
 public record LinkGroup(String name, boolean hasServingNode) {
     private static final int LENGTH_MAX = 160;
+    private static final String DIALLING_HUBS = "hubs that dial account ";
 
     /**
      * All hubs of one account form one group. Different URLs may lead to the same hub, and two serving nodes would store its publishes twice.
@@ -26,6 +27,16 @@ public record LinkGroup(String name, boolean hasServingNode) {
             case SUPER_CLUSTER -> new LinkGroup(shortened("gateway " + peer), false);
             case LOCAL, MESH -> throw new IllegalArgumentException("not a link: " + kind);
         };
+    }
+
+    /** Any user can open such links, so they must not affect the hubs of the configuration. */
+    public static LinkGroup ofDiallingHubs(String account) {
+        return new LinkGroup(shortened(DIALLING_HUBS + account), true);
+    }
+
+    /** Whether a node with more of these links is a better leader. A user must not be able to move the leadership. */
+    public boolean attractsLeader() {
+        return !name.startsWith(DIALLING_HUBS);
     }
 
     /** Replaces the end of a long name by a hash. */

@@ -85,7 +85,6 @@ final class LinkOutput {
                 limits.pendingMaxBytes(), limits.pendingMaxBytes() / windowPart, () -> false, overdueNanos, nanoTime);
         this.outbound = new OutboundBuffer(socket, link.loopContext(), limits, link::abort);
         this.receipts = new LinkReceipts(new ReceiptTarget(), nanoTime);
-        outbound.tolerateSlowWrites();
         outbound.onProgress(receipts::releaseDue);
         this.writer = new LinkWriter(link.protocol());
         this.lineMaxBytes = LinkParser.lineMaxBytes(limits.controlLineMaxBytes());

@@ -54,11 +54,13 @@ public final class LinkServingCoordinator {
      * @param serverName of the other server
      */
     public LinkServingState open(Link link, HopKind kind, String peer, String serverName) {
-        LinkGroup group = LinkGroup.of(kind, peer.isEmpty() ? serverName : peer);
+        LinkGroup group = kind == HopKind.HUB && !link.isDialled()
+                ? LinkGroup.ofDiallingHubs(peer)
+                : LinkGroup.of(kind, peer.isEmpty() ? serverName : peer);
         LinkServingState served = new LinkServingState(this, link, kind, group, serverName, clusterNanos.getAsLong());
         link.reportStreaming(() -> served.state().name().toLowerCase(Locale.ROOT));
         links.add(served);
-        if (group.hasServingNode() || link.isDialled()) {
+        if (group.hasServingNode() || (kind == HopKind.SUPER_CLUSTER && link.isDialled())) {
             outbound.add(served);
         }
         if (!isPolling.getAndSet(true)) { // a node that never has a link never polls

@@ -93,8 +93,9 @@ public final class LinkServingState {
      * @param login anonymous unless the link is a leaf node that has logged in here
      */
     public LinkAsSender attach(AccountLink accountLink, Login login, Permissions permissions) {
-        String clients =
-                kind == HopKind.HUB ? serverName : accountLink.account().name() + "\n" + login.user();
+        String clients = kind == HopKind.HUB && !hasUser()
+                ? serverName
+                : accountLink.account().name() + "\n" + login.user();
         String key = group.name() + "\n" + LinkGroup.shortened(clients);
         Attachment attachment = attachments.compute(
                 accountLink.account(),
@@ -200,6 +201,11 @@ public final class LinkServingState {
 
     PublishOrderBarrier publishOrder() {
         return publishOrder;
+    }
+
+    /** Whether this is a leaf link that has logged in here, in either role. */
+    boolean hasUser() {
+        return (kind == HopKind.LEAF || kind == HopKind.HUB) && !link.isDialled();
     }
 
     String serverName() {

@@ -5,6 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.proxy.HttpProxyHandler;
+import io.netty.handler.proxy.ProxyConnectionEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.stanchion.gateway.connection.status.CloseReason;
@@ -25,13 +27,19 @@ final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
     private final Supplier<Link> opener;
     private @Nullable Link link;
 
-    /** @param opener called when the socket is connected */
+    /** @param opener called when the socket is connected, and a proxy has opened its tunnel */
     LinkSocketHandler(Supplier<Link> opener) {
         this.opener = opener;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        if (context.pipeline().get(HttpProxyHandler.class) == null) {
+            open();
+        }
+    }
+
+    private void open() {
         link = opener.get();
         link.onConnected();
     }
@@ -56,7 +64,9 @@ final class LinkSocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (link != null && event == ChannelInputShutdownEvent.INSTANCE) {
+        if (event instanceof ProxyConnectionEvent) {
+            open();
+        } else if (link != null && event == ChannelInputShutdownEvent.INSTANCE) {
             link.input().onEnded();
         } else if (link != null && event instanceof SslHandshakeCompletionEvent handshake) {
             link.tls().onHandshakeEnded(handshake.cause());

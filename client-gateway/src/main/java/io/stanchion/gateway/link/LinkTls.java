@@ -1,6 +1,8 @@
 package io.stanchion.gateway.link;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.proxy.HttpProxyHandler;
 import io.stanchion.gateway.connection.MeteredSslHandler;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.link.wire.LinkProtocol;
@@ -57,9 +59,14 @@ final class LinkTls {
         onSecured = next;
         if (endpoint instanceof LinkEndpoint.Dialled dialled && handler() == null) {
             link.input().discard(); // anybody on the path could have added plain text after INFO
-            socket.pipeline()
-                    .addFirst(dialled.tls()
-                            .newHandler(dialled.certifiedHost(), dialled.url().port()));
+            MeteredSslHandler handler = dialled.tls()
+                    .newHandler(dialled.certifiedHost(), dialled.url().port());
+            ChannelHandlerContext tunnel = socket.pipeline().context(HttpProxyHandler.class);
+            if (tunnel == null) {
+                socket.pipeline().addFirst(handler);
+            } else {
+                socket.pipeline().addAfter(tunnel.name(), null, handler);
+            }
         }
     }
 
@@ -104,7 +111,7 @@ final class LinkTls {
 
     private void check(X509Certificate[] chain) throws CertificateException {
         if (endpoint instanceof LinkEndpoint.Dialled dialled) {
-            dialled.tls().checkServer(chain);
+            dialled.tls().checkServer(chain, dialled.certifiedHost());
         } else if (endpoint instanceof LinkEndpoint.Accepted accepted) {
             ServerTls tls = Objects.requireNonNull(accepted.tls());
             tls.checkClient(chain);

@@ -71,9 +71,10 @@ public final class EventLoops {
         });
     }
 
-    /** @param address must be resolved, because a lookup would block the event loop */
+    /** @param address must be resolved, because a lookup would block the event loop, unless a handler passes it to a proxy */
     public ChannelFuture connect(InetSocketAddress address, long timeoutMillis, Consumer<ChannelPipeline> begin) {
         return new Bootstrap()
+                .disableResolver()
                 .group(group)
                 .channel(transport.socket())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(timeoutMillis, Integer.MAX_VALUE))

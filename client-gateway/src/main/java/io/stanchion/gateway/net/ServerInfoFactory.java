@@ -19,6 +19,7 @@ final class ServerInfoFactory {
                 port,
                 serverId,
                 requirements(
+                        config,
                         config.authenticator(),
                         tls,
                         tls.isOn() && !tls.allowsPlaintext(),
@@ -35,13 +36,18 @@ final class ServerInfoFactory {
                 web.advertise(),
                 port,
                 serverId,
-                requirements(config.webSocketAuthenticator(), tls, tls.isOn(), tls.isOn()));
+                requirements(config, config.webSocketAuthenticator(), tls, tls.isOn(), tls.isOn()));
     }
 
     private static ServerInfo.Requirements requirements(
-            Authenticator authenticator, TlsSettings tls, boolean required, boolean possible) {
+            GatewayConfig config, Authenticator authenticator, TlsSettings tls, boolean required, boolean possible) {
         boolean wantsCertificate = tls.isOn() && tls.requiresCertificate();
-        return new ServerInfo.Requirements(authenticator.isRequired(), required, possible, wantsCertificate);
+        return new ServerInfo.Requirements(
+                authenticator.isRequired(),
+                required,
+                possible,
+                wantsCertificate,
+                !config.limits().allowsHeaders());
     }
 
     private static ServerInfo info(

@@ -29,6 +29,7 @@ public final class Authenticator {
     private final @Nullable JwtVerifier jwtVerifier;
 
     private final @Nullable ConfiguredCallout callout;
+    private final List<Nkey> proxies;
 
     /** Logins of plain NATS connections. */
     public Authenticator(List<User> users, String noAuthUser, long timeoutMillis) {
@@ -41,7 +42,7 @@ public final class Authenticator {
      * @param type the connection type of the port; a user may be restricted to some types
      */
     public Authenticator(List<User> users, String noAuthUser, long timeoutMillis, ConnectionType type) {
-        this(users, noAuthUser, timeoutMillis, type, null, null);
+        this(users, noAuthUser, timeoutMillis, type, null, null, List.of());
     }
 
     private Authenticator(
@@ -50,7 +51,9 @@ public final class Authenticator {
             long timeoutMillis,
             ConnectionType type,
             @Nullable JwtVerifier tokens,
-            @Nullable ConfiguredCallout callout) {
+            @Nullable ConfiguredCallout callout,
+            List<Nkey> proxies) {
+        this.proxies = proxies;
         this.callout = callout;
         this.jwtVerifier = tokens;
         this.users = List.copyOf(users);
@@ -64,6 +67,7 @@ public final class Authenticator {
     private Authenticator(Authenticator original, ConnectionType type, String noAuthUser, boolean admitsGuests) {
         this.jwtVerifier = original.jwtVerifier;
         this.callout = original.callout;
+        this.proxies = original.proxies;
         this.users = original.users;
         this.noAuthUser = noAuthUser;
         this.admitsGuests = admitsGuests;
@@ -74,13 +78,22 @@ public final class Authenticator {
 
     /** Logins with JWTs. */
     public static Authenticator withJwtVerifier(JwtVerifier tokens, long timeoutMillis) {
-        return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens, null);
+        return new Authenticator(List.of(), "", timeoutMillis, ConnectionType.STANDARD, tokens, null, List.of());
     }
 
     /** A copy that finds only the users that are exempt from auth callout. For the other clients, see {@link #delegate}. */
     public Authenticator withCallout(ConfiguredCallout added) {
         return new Authenticator(
-                users.stream().map(added::restrict).toList(), noAuthUser, timeoutMillis, type, null, added);
+                users.stream().map(added::restrict).toList(), noAuthUser, timeoutMillis, type, null, added, proxies);
+    }
+
+    public Authenticator withProxies(List<Nkey> trusted) {
+        return new Authenticator(users, noAuthUser, timeoutMillis, type, jwtVerifier, callout, trusted);
+    }
+
+    /** The keys of the trusted proxies. The caller checks them, see {@link ProxyProof}. */
+    public List<Nkey> proxies() {
+        return proxies;
     }
 
     /** Null unless the configuration has {@code auth_callout}. */
@@ -145,7 +158,7 @@ public final class Authenticator {
     /** Whether INFO sets {@code auth_required}. As in nats-server, it does so even if anonymous clients are accepted alongside users. */
     public boolean isRequired() {
         User before = beforeConnect();
-        return before == null || (before.equals(User.ANONYMOUS) && hasUsers());
+        return before == null || before.requiresProxy() || (before.equals(User.ANONYMOUS) && hasUsers());
     }
 
     /** Whether any client can log in to the default account. */
@@ -174,7 +187,7 @@ public final class Authenticator {
 
     /** Whether INFO must have a nonce, for clients to sign. */
     public boolean needsNonce() {
-        return jwtVerifier != null || users.stream().anyMatch(user -> user.nkey() != null);
+        return jwtVerifier != null || !proxies.isEmpty() || users.stream().anyMatch(user -> user.nkey() != null);
     }
 
     public long timeoutMillis() {
@@ -253,9 +266,17 @@ public final class Authenticator {
         }
         Credentials completed = complete(shown.withJwt(""), certificate);
         User claimed = byName.get(completed.nkey().isEmpty() ? completed.user() : completed.nkey());
+        // The requirement beside a single user holds for all clients.
+        boolean requiresProxy =
+                claimed == null ? users.size() == 1 && users.get(0).requiresProxy() : claimed.requiresProxy();
         return claimed != null && callout.isAuthUser(claimed)
                 ? null
-                : new DelegatedLogin(callout.service(), completed, DelegatedLogin.Sentinel.NONE, callout.serverTags());
+                : new DelegatedLogin(
+                        callout.service(),
+                        completed,
+                        DelegatedLogin.Sentinel.NONE,
+                        callout.serverTags(),
+                        requiresProxy);
     }
 
     /** As in nats-server, a service sees the user of the certificate, or the {@code no_auth_user}, as if the client had sent it. */
@@ -337,6 +358,7 @@ public final class Authenticator {
                 && admitsGuests == that.admitsGuests
                 && timeoutMillis == that.timeoutMillis
                 && type == that.type
+                && proxies.equals(that.proxies)
                 && Objects.equals(callout, that.callout)
                 && Objects.equals(jwtVerifier, that.jwtVerifier);
     }

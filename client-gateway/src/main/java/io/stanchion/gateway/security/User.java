@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param nkey null for a user with a password
  * @param connectionTypes the permitted connection types; empty for all
  * @param account the name of the user's account
+ * @param requiresProxy whether the user may connect only through a trusted proxy
  */
 public record User(
         String name,
@@ -21,7 +22,8 @@ public record User(
         @Nullable Nkey nkey,
         Permissions permissions,
         Set<ConnectionType> connectionTypes,
-        String account) {
+        String account,
+        boolean requiresProxy) {
     /** The name that monitoring and the log show instead of a token. */
     public static final String TOKEN = "[REDACTED]";
 
@@ -54,6 +56,17 @@ public record User(
         }
     }
 
+    /** A user that may connect directly. */
+    public User(
+            String name,
+            @Nullable Password password,
+            @Nullable Nkey nkey,
+            Permissions permissions,
+            Set<ConnectionType> connectionTypes,
+            String account) {
+        this(name, password, nkey, permissions, connectionTypes, account, false);
+    }
+
     /** A user of the global account. */
     public User(
             String name,
@@ -66,22 +79,26 @@ public record User(
 
     /** The same user in another account. */
     public User in(String otherAccount) {
-        return new User(name, password, nkey, permissions, connectionTypes, otherAccount);
+        return new User(name, password, nkey, permissions, connectionTypes, otherAccount, requiresProxy);
     }
 
     /** Lets the user log in by name, unless it has a password or a key. */
     public User withLoginByName() {
         return password == null && hasName()
-                ? new User(name, EMPTY_PASSWORD, null, permissions, connectionTypes, account)
+                ? new User(name, EMPTY_PASSWORD, null, permissions, connectionTypes, account, requiresProxy)
                 : this;
     }
 
+    public User requiringProxyIf(boolean isRequired) {
+        return new User(name, password, nkey, permissions, connectionTypes, account, requiresProxy || isRequired);
+    }
+
     public User withoutPassword() {
-        return new User(name, null, nkey, permissions, connectionTypes, account);
+        return new User(name, null, nkey, permissions, connectionTypes, account, requiresProxy);
     }
 
     public User withConnectionTypes(Set<ConnectionType> types) {
-        return new User(name, password, nkey, permissions, types, account);
+        return new User(name, password, nkey, permissions, types, account, requiresProxy);
     }
 
     public boolean logsInByName() {
@@ -89,7 +106,7 @@ public record User(
     }
 
     User withPermissions(Permissions other) {
-        return new User(name, password, nkey, other, connectionTypes, account);
+        return new User(name, password, nkey, other, connectionTypes, account, requiresProxy);
     }
 
     public static User withPassword(String name, Password password) {

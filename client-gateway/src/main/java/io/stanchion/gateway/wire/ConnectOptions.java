@@ -28,6 +28,7 @@ public final class ConnectOptions {
     private String name = "";
     private String lang = "";
     private String version = "";
+    private String proxySignature = "";
     private Credentials credentials = Credentials.NONE;
 
     /** Whether this is one JSON object, whatever is in it. As in Go, {@code null} is an empty one. */
@@ -91,6 +92,10 @@ public final class ConnectOptions {
         return headers;
     }
 
+    public void disableHeaders() {
+        headers = false;
+    }
+
     public boolean noResponders() {
         return noResponders;
     }
@@ -123,6 +128,13 @@ public final class ConnectOptions {
         return taken;
     }
 
+    /** Returns a proxy's signature of the nonce, and clears it. Empty if there is none. */
+    public String takeProxySignature() {
+        String taken = proxySignature;
+        proxySignature = "";
+        return taken;
+    }
+
     private void readField(String field, JsonParser parser) throws IOException {
         switch (field) {
             case "verbose" -> verbose = readBoolean(parser);
@@ -143,6 +155,7 @@ public final class ConnectOptions {
             case "nkey" -> credentials = credentials.withNkey(readText(parser));
             case "sig" -> credentials = credentials.withSignature(readText(parser));
             case "jwt" -> credentials = credentials.withJwt(readText(parser));
+            case "proxy_sig" -> proxySignature = readText(parser);
             default -> parser.skipChildren();
         }
     }

@@ -37,8 +37,9 @@ public record ServerInfo(
      * @param tlsPossible whether TLS is optional
      * @param certificate whether TLS clients must present a certificate
      */
-    public record Requirements(boolean login, boolean tls, boolean tlsPossible, boolean certificate) {
-        public static final Requirements NONE = new Requirements(false, false, false, false);
+    public record Requirements(
+            boolean login, boolean tls, boolean tlsPossible, boolean certificate, boolean noHeaders) {
+        public static final Requirements NONE = new Requirements(false, false, false, false, false);
     }
 
     /**
@@ -113,7 +114,7 @@ public record ServerInfo(
         json.writeStringField("go", "java");
         json.writeStringField("host", host);
         json.writeNumberField("port", port);
-        json.writeBooleanField("headers", true);
+        json.writeBooleanField("headers", !requirements.noHeaders);
         json.writeNumberField("api_lvl", ApiLevel.NUMBER);
         if (jetStreamDomain != null) {
             json.writeBooleanField("jetstream", true);

@@ -76,7 +76,8 @@ final class LinkFixture implements AutoCloseable {
                         TIMEOUT_MILLIS,
                         0,
                         retries,
-                        WebSocketOffer.NONE),
+                        WebSocketOffer.NONE,
+                        null),
                 link -> add(dialled, new MinimalDialect(context, link, Authenticator.OPEN, tls != null, hop)));
         opened.add(dialler);
         return dialler;

@@ -176,7 +176,7 @@ class LinkServingCoordinatorTest {
         hub.sync();
         Object before = node.router.destination(inbox, null);
 
-        node.context.facts().setPeer("b", Map.of(Topic.SERVICE_PERIOD, List.of("link.4 hubs of account $G")));
+        node.context.facts().setPeer("b", Map.of(Topic.SERVICE_PERIOD, List.of("link.4 hubs that dial account $G")));
 
         await().untilAsserted(() ->
                 assertThat(node.router.destination(inbox, null)).isNotNull().isNotSameAs(before));
@@ -192,7 +192,7 @@ class LinkServingCoordinatorTest {
         await().untilAsserted(() -> assertThat(node.context.facts().ofAll(Topic.SERVICE_PERIOD))
                 .singleElement()
                 .asString()
-                .endsWith(".3 hubs of account $G"));
+                .endsWith(".3 hubs that dial account $G"));
 
         serving.assign(name -> 0);
         await().until(() -> node.context.facts().ofAll(Topic.SERVICE_PERIOD).isEmpty());

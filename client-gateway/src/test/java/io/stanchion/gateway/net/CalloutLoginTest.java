@@ -122,6 +122,14 @@ class CalloutLoginTest {
     }
 
     @Test
+    void shouldNotAskTheServiceForAUserThatBypassesItsProxy() throws Exception {
+        startWithService(AUTH, User.withPassword("bob", Password.of("pw")).requiringProxyIf(true));
+
+        assertThat(connect("'user':'bob','pass':'pw'").readLine()).isEqualTo(REFUSED);
+        logIn(ANN);
+    }
+
+    @Test
     void shouldRefuseAClientIfTheServiceIsMissingOrLate() throws Exception {
         start(service.authenticator(1));
         assertThat(connect("'user':'ann'").readLine()).isEqualTo(REFUSED);

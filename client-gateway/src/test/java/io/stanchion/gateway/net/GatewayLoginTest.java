@@ -101,6 +101,19 @@ class GatewayLoginTest {
         }
     }
 
+    @Test
+    void shouldDisconnectADirectClientWhenItsUserBeginsToRequireAProxy() throws Exception {
+        start(config("ann", ann));
+        try (RawClient before = RawClient.connected(server.port())) {
+            server.reconfigure(config("ann", ann.requiringProxyIf(true)));
+            assertThat(before.readLine()).isNull();
+        }
+        try (RawClient withoutConnect = new RawClient(server.port())) {
+            withoutConnect.say("SUB a 1\r\nPING\r\n");
+            assertThat(withoutConnect.readLine()).isEqualTo(REFUSAL);
+        }
+    }
+
     /** The client reconnects, and is then in the new account. */
     @Test
     void shouldDisconnectAClientWithoutAnErrorWhenItsUserHasMovedToAnotherAccount() throws Exception {

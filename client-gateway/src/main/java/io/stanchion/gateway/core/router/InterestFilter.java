@@ -13,4 +13,9 @@ public interface InterestFilter {
     default boolean hidesOtherLinks(Subject pattern) {
         return false;
     }
+
+    /** Whether subscriptions behind other leaf links do not count. */
+    default boolean isIsolated() {
+        return false;
+    }
 }

@@ -105,6 +105,9 @@ final class LinkInterestView {
         LinkQueueWeights linked =
                 group == null && filter.hidesOtherLinks(pattern) ? LinkQueueWeights.NONE : members.linked();
         long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
+        if (filter.isIsolated() && !LoopMarker.isMarker(pattern)) {
+            sum = linked.reachableFromIsolated(link);
+        }
         if (LoopMarker.isMarker(pattern)) { // never that of a client, and to a spoke only as its own echo
             sum = link.kind() == HopKind.LEAF && !linked.contains(link) ? 0 : sum;
         } else if (group == null && mappingSources.contains(pattern)) {

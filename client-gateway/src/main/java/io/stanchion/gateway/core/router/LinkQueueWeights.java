@@ -16,6 +16,7 @@ final class LinkQueueWeights {
 
     // Each array has one sum for each hop.
     private final long[] total = new long[HOPS.length];
+    private final long[] withoutLeafLinks = new long[HOPS.length];
     private final Map<String, long[]> bySpokeCluster = new HashMap<>();
     /** For the links of this node only. */
     private final Map<Long, long[]> byLink = new HashMap<>();
@@ -26,6 +27,7 @@ final class LinkQueueWeights {
             IngressOrigin origin = each.origin();
             int hop = origin.hop().ordinal();
             total[hop] += each.weight();
+            withoutLeafLinks[hop] += each.rank() == LinkInterest.Rank.LEAF_LINK ? 0 : each.weight();
             bySpokeCluster.computeIfAbsent(origin.spokeCluster(), added -> new long[HOPS.length])[hop] += each.weight();
             if (!origin.isRelayed()) {
                 byLink.computeIfAbsent(origin.link(), added -> new long[HOPS.length])[hop] += each.weight();
@@ -50,6 +52,11 @@ final class LinkQueueWeights {
      */
     long reachableFrom(IngressOrigin route, String spokeCluster) {
         return sum(route, bySpokeCluster.get(spokeCluster));
+    }
+
+    /** The part of {@link #reachableFrom(IngressOrigin)} that is behind no leaf link. */
+    long reachableFromIsolated(IngressOrigin leafLink) {
+        return sum(leafLink, withoutLeafLinks);
     }
 
     Set<String> spokeClusters() {

@@ -6,11 +6,11 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.LinkServingState;
+import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -23,7 +23,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link from a spoke, on which this node is the hub. Owned by the link's event loop.
+ * A link from a spoke, on which this node is the hub, unless CONNECT reverses the roles. The rights are the same in both roles.
+ * Owned by the link's event loop.
  *
  * <pre>
  * &gt; INFO {"client_id":1,"nonce":"..","leafnode_urls":[..]}     then TLS, unless it came first
@@ -42,6 +43,7 @@ final class AcceptedLeafDialect implements LinkDialect {
     private final Link link;
     private final LeafPort port;
     private final SpokeLogin login;
+    private final boolean namesCluster;
 
     /** Null until the spoke has been admitted. */
     private SpokeRegistry.@Nullable Key key;
@@ -64,6 +66,7 @@ final class AcceptedLeafDialect implements LinkDialect {
         this.context = context;
         this.link = link;
         this.port = port;
+        this.namesCluster = port.namesClusterTo(link.ip());
         this.login = new SpokeLogin(context, link, port);
     }
 
@@ -77,7 +80,7 @@ final class AcceptedLeafDialect implements LinkDialect {
 
     private LinkJson newInfo() {
         sentUrls = port.urls(link);
-        return port.newInfo(link, sentUrls);
+        return port.newInfo(link, sentUrls).putIfSet("cluster", namesCluster ? context.clusterName() : "");
     }
 
     /** A spoke has nothing to tell after CONNECT. */
@@ -92,9 +95,18 @@ final class AcceptedLeafDialect implements LinkDialect {
         SpokeConnectOptions.Refusal refusal = SpokeConnectOptions.findRefusal(
                 connect, context.clusterName(), port.config().minVersion());
         login.check(connect, () -> {
+            if (!login.renew()) {
+                return;
+            }
             if (refusal != null) {
                 link.fail(refusal.error(), refusal.error(), refusal.reason());
-            } else if (login.renew() && tryAdmit(hello)) {
+            } else if (hello.isHub() && !namesCluster) {
+                port.nameClusterTo(link.ip());
+                link.fail(
+                        "the other server is a hub, and must reconnect once to learn the cluster name",
+                        "",
+                        CloseReason.CLIENT_CLOSED);
+            } else if (tryAdmit(hello)) {
                 establish(hello);
             }
         });
@@ -133,7 +145,8 @@ final class AcceptedLeafDialect implements LinkDialect {
         ClientMemoryQuota.Owner owner = ClientMemoryQuota.Owner.of(user.account(), user.name(), link.id());
         LinkIdentity identity =
                 new LinkIdentity(hello.serverId(), hello.name(), hello.cluster(), user.account(), user.name(), false);
-        if (!link.establish(owner, identity) || !link.tryCharge(hello.heapBytes() + login.heapBytes())) {
+        LeafRole role = new LeafRole(hello.isHub(), hello.requestsIsolation() || port.isolates());
+        if (!link.establish(owner, identity.with(role)) || !link.tryCharge(hello.heapBytes() + login.heapBytes())) {
             return;
         }
         Account account = context.accounts().named(user.account());
@@ -148,11 +161,12 @@ final class AcceptedLeafDialect implements LinkDialect {
                 .put("connect_info", true)
                 .putRules("import", rules.advertised().imports())
                 .putRules("export", rules.advertised().exports()));
-        LeafForwarder traffic =
-                new LeafForwarder(context, link, account, hello.cluster(), rules, port.loopDetector(account.name()));
+        LeafForwarder traffic = new LeafForwarder(
+                context, link, account, role, hello.cluster(), rules, port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
-        LinkServingState served = context.serving().open(link, HopKind.LEAF, hello.cluster(), hello.name());
+        LinkServingState served = context.serving()
+                .open(link, role.peer(), role.isSpoke() ? account.name() : hello.cluster(), hello.name());
         established = new Established(hello, account, rules, traffic, interest, served);
         rules.inboxWildcards().forEach(traffic::announce);
         traffic.start(served);

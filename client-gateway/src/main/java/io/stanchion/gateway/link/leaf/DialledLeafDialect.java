@@ -5,11 +5,11 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
 import io.stanchion.gateway.link.LinkServingState;
+import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link to a hub, on which this node is the spoke. Owned by the link's event loop.
+ * A link to a hub, on which this node is the spoke, unless the remote reverses the roles. Owned by the link's event loop.
  *
  * <pre>
  * &lt; INFO {"client_id":7,"nonce":"..","tls_required":true}     then TLS, unless it came first
@@ -125,6 +125,8 @@ final class DialledLeafDialect implements LinkDialect {
                 .put("headers", true)
                 .put("protocol", Link.PROTOCOL_VERSION)
                 .put("remote_account", remote.account())
+                .putIfSet("is_hub", !remote.role().isSpoke())
+                .putIfSet("isolate", remote.requestsIsolation())
                 .putIfSet(
                         "deny_pub",
                         remote.denyImports().stream().map(Subject::toString).toList())
@@ -133,8 +135,10 @@ final class DialledLeafDialect implements LinkDialect {
 
     private void onAccepted(LinkJson info) {
         String name = info.text("server_name");
-        LinkIdentity identity =
-                new LinkIdentity(info.text("server_id"), name, info.text("cluster"), remote.account(), "", true);
+        LeafRole role = remote.role();
+        LinkIdentity identity = new LinkIdentity(
+                        info.text("server_id"), name, info.text("cluster"), remote.account(), "", true)
+                .with(role);
         if (!link.establish(ClientMemoryQuota.Owner.of(remote.account(), "", link.id()), identity)
                 || !link.tryCharge(PERMISSIONS_FACTOR * info.heapBytes())) {
             return;
@@ -146,10 +150,12 @@ final class DialledLeafDialect implements LinkDialect {
         Account account = context.accounts().named(remote.account());
         DialledLeafRules rules =
                 new DialledLeafRules(account, remote, info.text("remote_account"), hubImports, hubExports);
-        LeafForwarder traffic = new LeafForwarder(context, link, account, "", rules, loops);
+        String cluster = SpokeConnectOptions.clusterOf(info, identity.serverName());
+        LeafForwarder traffic = new LeafForwarder(context, link, account, role, cluster, rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.
-        LinkServingState served = context.serving().open(link, HopKind.HUB, remote.account(), identity.serverName());
+        LinkServingState served = context.serving()
+                .open(link, role.peer(), role.isSpoke() ? remote.account() : cluster, identity.serverName());
         established = new Established(rules, traffic, served);
         traffic.start(served);
         hub.onEstablished();
@@ -167,7 +173,8 @@ final class DialledLeafDialect implements LinkDialect {
     /** Not from the first INFO, which may precede TLS: the login would be sent to these addresses. */
     private void discover(LinkJson info) {
         String field = LeafPort.urlsField(link);
-        if (!remote.ignoresDiscoveredServers() && info.has(field)) {
+        // A hub dials each server of its spoke, so it would open a second link to a discovered one.
+        if (remote.role().isSpoke() && !remote.ignoresDiscoveredServers() && info.has(field)) {
             hub.dialler().discover(info.texts(field));
         }
     }

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.link.DialProxy;
 import io.stanchion.gateway.link.DialSettings;
 import io.stanchion.gateway.link.DialTls;
 import io.stanchion.gateway.link.LinkContext;
@@ -74,7 +75,20 @@ final class HubConnector {
                 remote.dialTimeoutMillis(),
                 remote.firstInfoTimeoutMillis(),
                 RetryPolicy.forever(config.reconnectMillis()),
-                remote.webSocket());
+                remote.webSocket(),
+                proxyOf(remote));
+    }
+
+    private static @Nullable DialProxy proxyOf(LeafRemoteConfig remote) throws IOException {
+        LeafRemoteConfig.Proxy proxy = remote.proxy();
+        if (proxy == null) {
+            return null;
+        }
+        LeafRemoteConfig.Tls tls = proxy.tls();
+        return new DialProxy(
+                proxy.url(),
+                proxy.timeoutMillis() > 0 ? proxy.timeoutMillis() : remote.dialTimeoutMillis(),
+                tls == null ? null : DialTls.of(tls.files(), tls.timeoutMillis()));
     }
 
     /** Does nothing if it has been called before. */

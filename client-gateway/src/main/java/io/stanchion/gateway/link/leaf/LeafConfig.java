@@ -11,18 +11,18 @@ import java.util.List;
  *
  * @param listener where this node accepts spokes
  * @param remotes the hubs that this node dials
- * @param pingIntervalMillis 0 for the server-wide value, like {@code pingsMax} and {@code writeDeadlineMillis}
+ * @param isolates whether accepted links are told no subscriptions behind other leaf links
  */
 public record LeafConfig(
         Listener listener,
         List<LeafRemoteConfig> remotes,
         long reconnectMillis,
-        long pingIntervalMillis,
-        int pingsMax,
-        long writeDeadlineMillis) {
+        LinkTimeouts timeouts,
+        boolean isolates) {
     public static final int PORT = 7422;
     public static final long RECONNECT_MILLIS = 1_000;
-    public static final LeafConfig OFF = new LeafConfig(Listener.OFF, List.of(), RECONNECT_MILLIS, 0, 0, 0);
+    public static final LeafConfig OFF =
+            new LeafConfig(Listener.OFF, List.of(), RECONNECT_MILLIS, LinkTimeouts.DEFAULT, false);
 
     /**
      * The port for spokes.
@@ -63,6 +63,11 @@ public record LeafConfig(
     }
 
     LinkTimeouts timeouts(long loginMillis) {
-        return new LinkTimeouts(loginMillis, pingIntervalMillis, pingsMax, writeDeadlineMillis);
+        return new LinkTimeouts(
+                loginMillis,
+                timeouts.pingIntervalMillis(),
+                timeouts.pingsMax(),
+                timeouts.writeDeadlineMillis(),
+                timeouts.retriesWrites());
     }
 }

@@ -8,9 +8,9 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.JetStreamControlSubjects;
-import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkServingMode;
+import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SubjectMatch;
@@ -18,6 +18,7 @@ import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAccountBinding;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkServingState;
+import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
@@ -36,6 +37,7 @@ final class LeafForwarder implements InterestFilter {
     private final Link link;
     private final Router router;
     private final LeafRules rules;
+    private final LeafRole role;
     private final LoopDetector loops;
     private final LinkAccountBinding binding;
 
@@ -45,19 +47,25 @@ final class LeafForwarder implements InterestFilter {
     private final boolean isOfSystem;
     private int drops;
 
-    /** @param spokeCluster the cluster of the other server if it is the spoke; otherwise empty */
+    /** @param cluster of the other server */
     LeafForwarder(
-            LinkContext context, Link link, Account account, String spokeCluster, LeafRules rules, LoopDetector loops) {
+            LinkContext context,
+            Link link,
+            Account account,
+            LeafRole role,
+            String cluster,
+            LeafRules rules,
+            LoopDetector loops) {
         this.context = context;
         this.link = link;
         this.router = account.router();
         this.rules = rules;
+        this.role = role;
         this.loops = loops;
         this.ownDomain = context.jetStreamDomainApi();
         this.sharesJetStream = "".equals(account.defaultJetStreamDomain());
         this.isOfSystem = account.equals(context.accounts().system());
-        this.binding = link.bind(
-                account, link.isDialled() ? HopKind.HUB : HopKind.LEAF, spokeCluster, rules.login(), this::sends);
+        this.binding = link.bind(account, role.peer(), role.isSpoke() ? "" : cluster, rules.login(), this::sends);
         binding.expectMqttCopies(copy -> rules.announces(copy, null));
     }
 
@@ -85,7 +93,13 @@ final class LeafForwarder implements InterestFilter {
 
     @Override
     public boolean hidesOtherLinks(Subject pattern) {
-        return rules.hidesOtherLinks(pattern);
+        // Any user can claim to be a hub, so such a link must not learn the markers of other servers.
+        return rules.hidesOtherLinks(pattern) || (role.isSpoke() && !link.isDialled() && LoopMarker.isMarker(pattern));
+    }
+
+    @Override
+    public boolean isIsolated() {
+        return role.isIsolated();
     }
 
     @Override
@@ -110,13 +124,13 @@ final class LeafForwarder implements InterestFilter {
 
     /**
      * Whether this interest shows a loop. Some versions of nats-server send the marker of a spoke to the other servers of its cluster. So the
-     * marker of another node counts only if it comes from a spoke. If a cycle has only links that we have dialled, one node has both its ends.
+     * marker of another node counts only if it comes from a spoke. If a cycle has only links to hubs, one node has both its ends.
      */
     boolean isLoop(InterestLine line) {
         Subject pattern = line.pattern();
         return line.weight() > 0
                 && loops.isOfThisCluster(pattern)
-                && (!link.isDialled() || pattern.equals(loops.marker()));
+                && (!role.isSpoke() || pattern.equals(loops.marker()));
     }
 
     void failAsLoop() {
@@ -148,10 +162,11 @@ final class LeafForwarder implements InterestFilter {
         if (checkLength(frame.subject(), reply) && (reply == null || checkReply(RoutedReplyPrefix.strip(reply)))) {
             // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply
             // subject.
-            Subject plainReply = reply == null || link.isDialled() ? reply : RoutedReplyPrefix.strip(reply);
+            Subject plainReply =
+                    reply == null || (role.isSpoke() && link.isDialled()) ? reply : RoutedReplyPrefix.strip(reply);
             if (!router.isMapped(frame.subject())) {
                 binding.deliver(frame, frame.subject(), plainReply);
-            } else if (!link.isDialled() || binding.accountLink().serviceMode() == LinkServingMode.SERVED) {
+            } else if (!role.isSpoke() || binding.accountLink().serviceMode() == LinkServingMode.SERVED) {
                 // A hub may send the message to each node, and each would draw another destination.
                 binding.deliverMapped(frame, map(frame.subject(), reply), plainReply);
             }

@@ -14,17 +14,23 @@ import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The port for spokes, and what all its links share: who may log in, and what INFO says. Thread-safe. */
 final class LeafPort {
+    /** With more, INFO has the cluster name for all addresses. */
+    private static final int HUB_IPS_MAX = 1_024;
+
     private final LinkContext context;
     private final LinkAcceptor listener;
     private final Function<String, LoopDetector> loopDetectors;
     private final SpokeRegistry spokes;
 
     private volatile Settings settings;
+    private final Set<String> hubIps = ConcurrentHashMap.newKeySet();
 
     // Guarded by this.
     private List<String> ownUrls = List.of();
@@ -147,6 +153,22 @@ final class LeafPort {
         return acceptsCertificateOf(link) ? ofWeb : null;
     }
 
+    boolean isolates() {
+        return settings.config.isolates();
+    }
+
+    /**
+     * Whether INFO has {@code cluster}. A spoke would then keep our markers from its other links to us, and so hide a loop. But a hub that dials
+     * our nodes would return their messages to each other without it, and reads it only before its login. So its first login turns it on for its address.
+     */
+    boolean namesClusterTo(String ip) {
+        return hubIps.size() >= HUB_IPS_MAX || hubIps.contains(ip);
+    }
+
+    void nameClusterTo(String ip) {
+        hubIps.add(ip);
+    }
+
     SpokeRegistry spokes() {
         return spokes;
     }
@@ -168,7 +190,7 @@ final class LeafPort {
 
     /**
      * The fields of every INFO. Without {@code client_id} or {@code leafnode_urls}, even an empty list, a spoke believes that it has reached a
-     * port for clients. There is no {@code cluster}: a spoke would keep our markers from its other links to us, and so hide a loop.
+     * port for clients.
      */
     LinkJson newInfo(Link link, List<String> urls) {
         TlsSettings tls = link.isWebSocket() ? TlsSettings.OFF : config().tls();

@@ -2,11 +2,13 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +34,29 @@ public record LeafRemoteConfig(
         boolean ignoresDiscoveredServers,
         long firstInfoTimeoutMillis,
         long dialTimeoutMillis,
-        WebSocketOffer webSocket) {
+        WebSocketOffer webSocket,
+        LeafRole role,
+        boolean requestsIsolation,
+        @Nullable Proxy proxy) {
     public static final long FIRST_INFO_TIMEOUT_MILLIS = 1_000;
     public static final long DIAL_TIMEOUT_MILLIS = 1_000;
 
     /** @param isFirst whether the TLS handshake precedes the hub's INFO ({@code handshake_first}) */
     public record Tls(OutboundTlsSettings files, long timeoutMillis, boolean isFirst, OcspPeerSettings ocspPeer) {}
+
+    /**
+     * An HTTP proxy.
+     *
+     * @param url with the scheme {@code http} or {@code https}, and the login
+     * @param timeoutMillis 0 for the dial timeout
+     */
+    public record Proxy(
+            LinkUrl url, long timeoutMillis, @Nullable Tls tls) {}
+
+    /** The blocks {@code tls} for the hub and for the proxy. */
+    public Stream<Tls> tlsBlocks() {
+        return Stream.concat(Stream.ofNullable(tls), Stream.ofNullable(proxy == null ? null : proxy.tls));
+    }
 
     /** Either all URLs are for WebSockets, or none. */
     boolean isWebSocket() {

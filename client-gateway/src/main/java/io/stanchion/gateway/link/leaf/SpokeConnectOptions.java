@@ -24,7 +24,9 @@ record SpokeConnectOptions(
         String cluster,
         String remoteAccount,
         List<Subject> deniedImports,
-        boolean checksExportedSubjects) {
+        boolean checksExportedSubjects,
+        boolean isHub,
+        boolean requestsIsolation) {
     // A spoke recognises these errors by their words, and waits longer before it dials again.
     static final String SAME_CLUSTER = "remote leafnode has same cluster name";
     static final String MINIMUM_VERSION = "connection rejected since minimum version required is";
@@ -39,19 +41,20 @@ record SpokeConnectOptions(
 
     static SpokeConnectOptions of(LinkJson connect) {
         String name = LinkIdentity.printable(connect.text("name"));
-        String cluster = LinkIdentity.printable(connect.text("cluster"));
         int[] version = numbersOf(connect.text("version"));
         return new SpokeConnectOptions(
                 LinkIdentity.printable(connect.text("server_id")),
                 name,
-                cluster.isEmpty() ? name.replace(' ', '_') : cluster,
+                clusterOf(connect, name),
                 LinkIdentity.printable(connect.text("remote_account")),
                 connect.texts("deny_pub").stream()
                         .limit(DENIED_IMPORTS_MAX)
                         .map(Subject::of)
                         .filter(Subject::isPattern)
                         .toList(),
-                version[0] == 2 && version[1] < 15);
+                version[0] == 2 && version[1] < 15,
+                connect.flag("is_hub"),
+                connect.flag("isolate"));
     }
 
     /**
@@ -69,17 +72,17 @@ record SpokeConnectOptions(
         if (Arrays.compare(numbersOf(connect.text("version")), numbersOf(minVersion)) < 0) {
             return new Refusal(MINIMUM_VERSION + " \"" + minVersion + "\"", CloseReason.MINIMUM_VERSION);
         }
-        if (connect.flag("is_hub") || connect.flag("isolate")) {
-            return new Refusal(
-                    "hub and request_isolation are not supported; remove them from the remote",
-                    CloseReason.PROTOCOL_VIOLATION);
-        }
         if (connect.texts("deny_pub").size() > DENIED_IMPORTS_MAX) {
             return new Refusal(
                     "deny_imports has more than " + DENIED_IMPORTS_MAX + " entries; use wildcards",
                     CloseReason.PROTOCOL_VIOLATION);
         }
         return null;
+    }
+
+    static String clusterOf(LinkJson infoOrConnect, String serverName) {
+        String cluster = LinkIdentity.printable(infoOrConnect.text("cluster"));
+        return (cluster.isEmpty() ? serverName : cluster).replace(' ', '_');
     }
 
     /** A text that is no version is older than every version. */

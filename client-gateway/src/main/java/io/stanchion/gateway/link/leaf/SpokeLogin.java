@@ -14,6 +14,7 @@ import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtPrincipal;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.ProxyProof;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.jwt.ConfiguredCalloutVerifier;
@@ -33,6 +34,7 @@ final class SpokeLogin {
     private final LeafPort port;
     private final ConnectionType type;
     private final String nonce = Nkey.newNonce();
+    private final ProxyProof proxy = new ProxyProof();
 
     /** Null until the login has succeeded. */
     private @Nullable User user;
@@ -63,6 +65,7 @@ final class SpokeLogin {
     /** @param onAccepted called at once or later on the event loop; for wrong credentials, the link is closed instead */
     void check(LinkJson connect, Runnable onAccepted) {
         Credentials shown = connect.credentials();
+        proxy.verify(context.server().authenticator().proxies(), nonce, connect.text("proxy_sig"));
         Authenticator authenticator = port.authenticator(link);
         JwtVerifier verifier = authenticator.jwtVerifier();
         boolean mapsCertificates = port.config().tls().mapsCertificates();
@@ -109,6 +112,9 @@ final class SpokeLogin {
 
     private void callOut(Authenticator authenticator, DelegatedLogin delegated, LinkJson connect, Runnable onAccepted) {
         queuedCheck = null;
+        if (!checkProxy(delegated.requiresProxy())) {
+            return;
+        }
         CalloutClient.Options options = new CalloutClient.Options(
                 connect.text("name"), connect.text("lang"), connect.text("version"), connect.number("protocol"));
         CalloutClient client =
@@ -177,6 +183,19 @@ final class SpokeLogin {
 
     /** Looks the user up again, after a change of the configuration or of a JWT. Closes the link, and returns false, if it may not stay. */
     boolean renew() {
+        return renewUser() && checkProxy(user().requiresProxy());
+    }
+
+    private boolean checkProxy(boolean isRequired) {
+        String refusal = proxy.refusal(context.server().authenticator().proxies(), isRequired);
+        if (!refusal.isEmpty()) {
+            link.fail(
+                    "authentication error - " + refusal, "Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
+        }
+        return refusal.isEmpty();
+    }
+
+    private boolean renewUser() {
         Authenticator authenticator = port.authenticator(link);
         if (principal != null) {
             return renewJwt(authenticator, principal);

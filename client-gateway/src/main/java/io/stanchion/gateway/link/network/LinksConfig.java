@@ -65,6 +65,10 @@ public record LinksConfig(
         return new LinkCertificates(List.copyOf(ports), List.copyOf(remotes));
     }
 
+    public Stream<TlsSettings> portTls() {
+        return tlsOfPorts().stream().map(PortTls::settings);
+    }
+
     private List<PortTls> tlsOfPorts() {
         TlsSettings ofSuperCluster = superCluster == null ? TlsSettings.OFF : superCluster.tls();
         return Stream.of(
@@ -83,7 +87,7 @@ public record LinksConfig(
         List<RemoteClusterConfig> clusters = superCluster == null ? List.of() : superCluster.remotes();
         return Stream.concat(
                         leaf.remotes().stream()
-                                .flatMap(remote -> Stream.ofNullable(remote.tls()))
+                                .flatMap(LeafRemoteConfig::tlsBlocks)
                                 .map(tls -> new RemoteTls(LinkProtocol.LEAF, tls.files())),
                         clusters.stream()
                                 .flatMap(remote -> Stream.ofNullable(remote.tls()))

@@ -82,6 +82,7 @@ record LoadedRouteConfig(
                 CONNECT_TIMEOUT_MILLIS,
                 0,
                 retries,
-                WebSocketOffer.NONE);
+                WebSocketOffer.NONE,
+                null);
     }
 }

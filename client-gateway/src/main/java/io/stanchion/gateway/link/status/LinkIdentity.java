@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.SubjectRules;
  * @param isConfigured whether the configuration names the other side
  * @param imports what the other server of a route imports
  * @param exports what the other server of a route exports
+ * @param role only for a leaf link
  */
 public record LinkIdentity(
         String serverId,
@@ -21,7 +22,8 @@ public record LinkIdentity(
         String user,
         boolean isConfigured,
         SubjectRules imports,
-        SubjectRules exports) {
+        SubjectRules exports,
+        LeafRole role) {
     private static final int NAME_LENGTH_MAX = 256;
 
     public static final LinkIdentity UNKNOWN = new LinkIdentity("", "", "", "", "", false);
@@ -32,10 +34,27 @@ public record LinkIdentity(
         cluster = printable(cluster);
     }
 
+    /** For a route or a gateway connection. */
+    public LinkIdentity(
+            String serverId,
+            String serverName,
+            String cluster,
+            String account,
+            String user,
+            boolean isConfigured,
+            SubjectRules imports,
+            SubjectRules exports) {
+        this(serverId, serverName, cluster, account, user, isConfigured, imports, exports, new LeafRole(false, false));
+    }
+
     /** Without permissions. */
     public LinkIdentity(
             String serverId, String serverName, String cluster, String account, String user, boolean isConfigured) {
         this(serverId, serverName, cluster, account, user, isConfigured, SubjectRules.ALL, SubjectRules.ALL);
+    }
+
+    public LinkIdentity with(LeafRole changed) {
+        return new LinkIdentity(serverId, serverName, cluster, account, user, isConfigured, imports, exports, changed);
     }
 
     /** Makes a text of another server safe for the log. */

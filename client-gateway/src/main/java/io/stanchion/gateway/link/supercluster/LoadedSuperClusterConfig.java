@@ -120,6 +120,7 @@ final class LoadedSuperClusterConfig {
                 CONNECT_TIMEOUT_MILLIS,
                 0,
                 retries,
-                WebSocketOffer.NONE);
+                WebSocketOffer.NONE,
+                null);
     }
 }

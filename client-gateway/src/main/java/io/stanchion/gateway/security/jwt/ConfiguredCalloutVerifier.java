@@ -64,7 +64,7 @@ public final class ConfiguredCalloutVerifier {
         }
         String name = CalloutResponseReader.nameOf(user);
         return new JwtPrincipal(
-                new User(name, null, null, permissions, types, account),
+                new User(name, null, null, permissions, types, account, granted.wantsProxy()),
                 name,
                 name.equals(user.subject()),
                 Collections.min(List.of(granted.checkTimeOfDay(now), user.expiry())),

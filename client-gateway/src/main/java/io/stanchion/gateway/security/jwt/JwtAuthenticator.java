@@ -197,7 +197,11 @@ public final class JwtAuthenticator implements JwtVerifier {
         CalloutService callout = account.callout();
         if (callout != null && !proof.isFromCallout() && !callout.authUsers().contains(user.subject())) {
             throw new JwtException(new DelegatedLogin(
-                    callout, shown, new DelegatedLogin.Sentinel(user.subject(), user.name(), user.tags()), serverTags));
+                    callout,
+                    shown,
+                    new DelegatedLogin.Sentinel(user.subject(), user.name(), user.tags()),
+                    serverTags,
+                    userPermissions.wantsProxy()));
         }
         Permissions own = userPermissions.permissions();
         Permissions permissions = Objects.requireNonNullElse(own == null ? account.defaults() : own, Permissions.ALL);
@@ -208,7 +212,7 @@ public final class JwtAuthenticator implements JwtVerifier {
         }
         String name = proof.isFromCallout() ? CalloutResponseReader.nameOf(user) : user.subject();
         return new JwtPrincipal(
-                new User(name, null, null, permissions, types, account.head().subject()),
+                new User(name, null, null, permissions, types, account.head().subject(), userPermissions.wantsProxy()),
                 identityOf(name, proof, userPermissions),
                 proof.isFromCallout() && name.equals(user.subject()),
                 Collections.min(List.of(end, user.expiry(), account.head().expiry())),

@@ -150,9 +150,6 @@ record UserPermissionsAndLimits(
 
     /** Returns the connection types that the user may use; empty for all. */
     Set<ConnectionType> checkOrigin(String ip, ConnectionType type) throws JwtException {
-        if (wantsProxy) {
-            throw new JwtException("the user may only connect through a trusted proxy, and there is none");
-        }
         Set<ConnectionType> types = connectionTypes();
         if (!types.isEmpty() && !types.contains(type)) {
             throw new JwtException("the user may not connect this way, only by " + types);

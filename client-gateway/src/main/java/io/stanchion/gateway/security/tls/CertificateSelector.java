@@ -80,6 +80,16 @@ public final class CertificateSelector extends X509ExtendedKeyManager {
                 .toList();
     }
 
+    /** The certificates from the authorities that a server names. If there are none, all: the server then logs why it refuses one. */
+    private Collection<Entry> issuedBy(Principal @Nullable [] issuers) {
+        List<Principal> named = issuers == null ? List.of() : List.of(issuers);
+        List<Entry> issued = entries.values().stream()
+                .filter(entry ->
+                        entry.key().chain().stream().anyMatch(each -> named.contains(each.getIssuerX500Principal())))
+                .toList();
+        return issued.isEmpty() ? entries.values() : issued;
+    }
+
     private static String requestedHost(@Nullable SSLSession handshake) {
         if (handshake instanceof ExtendedSSLSession session) {
             for (var name : session.getRequestedServerNames()) {
@@ -116,13 +126,13 @@ public final class CertificateSelector extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return firstAlias(entries.values(), keyTypes);
+        return firstAlias(issuedBy(issuers), keyTypes);
     }
 
     @Override
     public @Nullable String chooseClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return firstAlias(entries.values(), keyTypes);
+        return firstAlias(issuedBy(issuers), keyTypes);
     }
 
     @Override

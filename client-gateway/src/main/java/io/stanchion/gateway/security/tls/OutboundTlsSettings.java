@@ -7,6 +7,8 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param authority signs the certificate of the server; its file is empty for the trust store of the JVM
  * @param skipsVerification accepts any certificate of the server
  * @param minVersion this and the following are as in {@link TlsSettings}, and apply to links only
+ * @param alternatives further certificates, for a server that does not accept the authority of the first
  */
 public record OutboundTlsSettings(
         Named certificate,
@@ -35,9 +38,18 @@ public record OutboundTlsSettings(
         boolean skipsVerification,
         String minVersion,
         List<String> cipherSuites,
-        Set<String> pinnedKeys) {
+        Set<String> pinnedKeys,
+        List<TlsSettings.Files> alternatives) {
     public OutboundTlsSettings(Named certificate, Named key, Named authority, boolean skipsVerification) {
-        this(certificate, key, authority, skipsVerification, TlsSettings.OFF.minVersion(), List.of(), Set.of());
+        this(
+                certificate,
+                key,
+                authority,
+                skipsVerification,
+                TlsSettings.OFF.minVersion(),
+                List.of(),
+                Set.of(),
+                List.of());
     }
 
     /** As in nats-server, the pinned certificates of a port for links also apply to the servers that its block dials. */
@@ -49,7 +61,8 @@ public record OutboundTlsSettings(
                 skipsVerification,
                 minVersion,
                 cipherSuites,
-                pinnedKeys.isEmpty() ? port.pinnedKeys() : pinnedKeys);
+                pinnedKeys.isEmpty() ? port.pinnedKeys() : pinnedKeys,
+                alternatives);
     }
 
     /**
@@ -85,28 +98,43 @@ public record OutboundTlsSettings(
     }
 
     /**
-     * Reads the earliest expiry of the certificate or of an issuer in its file. Empty without a certificate.
+     * Reads the earliest expiry of a certificate or of an issuer in its file. Empty without a certificate.
      *
      * @throws IOException with one line that names the setting
      */
     public Optional<Instant> readExpiry() throws IOException {
-        return certificate.file().isEmpty()
-                ? Optional.empty()
-                : Optional.of(ChainExpiry.of(CertifiedKey.read(certificate, key).chain(), List.of()));
+        return readKeys().stream()
+                .map(own -> ChainExpiry.of(own.chain(), List.of()))
+                .min(Comparator.naturalOrder());
     }
 
     /** The files that are set. */
     public List<String> files() {
-        return Stream.of(certificate, key, authority)
-                .map(Named::file)
+        return Stream.concat(
+                        certificates().stream().flatMap(pair -> Stream.of(pair.certificate(), pair.key())),
+                        Stream.of(authority.file()))
                 .filter(file -> !file.isEmpty())
                 .toList();
     }
 
-    private KeyManager @Nullable [] keys() throws IOException {
+    public List<TlsSettings.Files> certificates() {
         return certificate.file().isEmpty()
-                ? null
-                : new KeyManager[] {new CertificateSelector(List.of(CertifiedKey.read(certificate, key)))};
+                ? List.of()
+                : Stream.concat(Stream.of(new TlsSettings.Files(certificate.file(), key.file())), alternatives.stream())
+                        .toList();
+    }
+
+    private List<CertifiedKey> readKeys() throws IOException {
+        List<CertifiedKey> keys = new ArrayList<>();
+        for (TlsSettings.Files pair : certificates()) {
+            keys.add(CertifiedKey.read(
+                    new Named(certificate.setting(), pair.certificate()), new Named(key.setting(), pair.key())));
+        }
+        return keys;
+    }
+
+    private KeyManager @Nullable [] keys() throws IOException {
+        return certificate.file().isEmpty() ? null : new KeyManager[] {new CertificateSelector(readKeys())};
     }
 
     private TrustManager @Nullable [] trust() throws IOException {
@@ -119,7 +147,7 @@ public record OutboundTlsSettings(
     }
 
     /** Accepts every certificate. */
-    private static final class TrustAllManager extends X509ExtendedTrustManager {
+    static final class TrustAllManager extends X509ExtendedTrustManager {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) {}
 

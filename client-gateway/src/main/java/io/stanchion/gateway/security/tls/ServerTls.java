@@ -41,6 +41,7 @@ public final class ServerTls {
 
     private final TlsSettings settings;
     private final SSLContext context;
+    private final SSLContext dialContext;
     private final SSLParameters parameters;
     private final X509Certificate certificate;
     private final Instant expiry;
@@ -65,6 +66,7 @@ public final class ServerTls {
     private ServerTls(
             TlsSettings settings,
             SSLContext context,
+            SSLContext dialContext,
             SSLParameters parameters,
             List<CertifiedKey> own,
             @Nullable CertificateChainVerifier authorities,
@@ -75,6 +77,7 @@ public final class ServerTls {
         this.authorities = authorities;
         this.settings = settings;
         this.context = context;
+        this.dialContext = dialContext;
         this.parameters = parameters;
         this.certificate = own.stream()
                 .map(CertifiedKey::certificate)
@@ -110,13 +113,18 @@ public final class ServerTls {
         String authorityFile = settings.authorityFile();
         CertificateChainVerifier authorities =
                 authorityFile.isEmpty() ? null : CertificateChainVerifier.read(block + ".ca_file", authorityFile);
+        HostNames.checkSni(settings, block);
+        KeyManager[] keys = {new CertificateSelector(own, ocsp::permits)};
         SSLContext context;
+        SSLContext dialContext;
         try {
             context = ocsp.staples().isEmpty() ? SSLContext.getInstance("TLS") : JsseStapling.newContext();
-            context.init(
-                    new KeyManager[] {new CertificateSelector(own, ocsp::permits)},
-                    authorities == null ? null : new TrustManager[] {authorities},
-                    null);
+            context.init(keys, authorities == null ? null : new TrustManager[] {authorities}, null);
+            dialContext = context;
+            if (settings.skipsVerification()) {
+                dialContext = SSLContext.getInstance("TLS");
+                dialContext.init(keys, new TrustManager[] {new OutboundTlsSettings.TrustAllManager()}, null);
+            }
         } catch (GeneralSecurityException e) {
             throw new IOException(block + ": " + TlsErrors.of(e), e);
         }
@@ -129,7 +137,7 @@ public final class ServerTls {
         if (!settings.curves().isEmpty()) {
             parameters.setAlgorithmConstraints(groups(settings, own));
         }
-        return new ServerTls(settings, context, parameters, own, authorities, ocsp);
+        return new ServerTls(settings, context, dialContext, parameters, own, authorities, ocsp);
     }
 
     static SSLParameters newParameters(String minVersion, List<String> suites, String block, SSLContext context)
@@ -232,7 +240,7 @@ public final class ServerTls {
 
     /** For one connection, as a client that has the certificate of this server, and trusts the same authorities. */
     public SSLEngine newClientEngine(String host, int port) {
-        SSLEngine engine = context.createSSLEngine(host, port);
+        SSLEngine engine = dialContext.createSSLEngine(host, port);
         engine.setSSLParameters(parameters);
         engine.setUseClientMode(true);
         return engine;

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param connectionsPerSecondMax new TLS connections, 0 for no limit; as in nats-server, only the plain client port applies it
  * @param ocspPeer how the status of client certificates is checked
  * @param peerNames for routes and gateways: what the certificate of the other server must name
+ * @param skipsVerification for routes and gateways: a dialled server may have any certificate
  */
 public record TlsSettings(
         List<Files> certificates,
@@ -35,7 +36,8 @@ public record TlsSettings(
         boolean allowsPlaintext,
         long connectionsPerSecondMax,
         OcspPeerSettings ocspPeer,
-        PeerNames peerNames) {
+        PeerNames peerNames,
+        boolean skipsVerification) {
     public static final long ALWAYS = Long.MAX_VALUE;
 
     /** No TLS. */
@@ -80,7 +82,8 @@ public record TlsSettings(
                 allowsPlaintext,
                 connectionsPerSecondMax,
                 ocspPeer,
-                PeerNames.ANY);
+                PeerNames.ANY,
+                false);
     }
 
     /** PEM files with a certificate chain and its private key. */
@@ -111,7 +114,8 @@ public record TlsSettings(
                 allowsPlaintext,
                 connectionsPerSecondMax,
                 ocspPeer,
-                peerNames.with(user, hosts));
+                peerNames.with(user, hosts),
+                skipsVerification);
     }
 
     public boolean requiresCertificate() {

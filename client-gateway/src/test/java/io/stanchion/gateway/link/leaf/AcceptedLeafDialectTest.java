@@ -482,6 +482,26 @@ class AcceptedLeafDialectTest {
     }
 
     @Test
+    void shouldGiveAUserThatClaimsToBeAHubNoMarkersAndNoMoreRights() throws Exception {
+        startHub(new Permissions(rules("open"), SubjectRules.ALL, 0, 0));
+        List<String> received = hub.subscribe("*");
+        ScriptedPeer honest = link("honest", "");
+        honest.say("LS+ $LDS.honest");
+        honest.sync();
+        ScriptedPeer first = network.add(ScriptedPeer.dial(hub.leafPort()));
+        first.say("CONNECT {'user':'ann','pass':'secret','is_hub':true}");
+        first.readAll();
+
+        ScriptedPeer liar = link("liar", ",'is_hub':true");
+
+        assertThat(info).contains("'cluster':'hub'");
+        assertThat(liar.sync()).contains("LS+ *").doesNotContain("LS+ $LDS.honest");
+        liar.publish("open", "secret");
+        liar.readAll();
+        assertThat(received).containsExactly("open");
+    }
+
+    @Test
     void shouldTellSpokesWhenNodesComeAndGo() throws Exception {
         startHub(Permissions.ALL);
         ScriptedPeer spoke = link();

@@ -6,6 +6,7 @@ import io.nats.client.Options;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
+import io.stanchion.gateway.link.LinkTimeouts;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
@@ -44,7 +45,7 @@ final class LeafNetwork implements AutoCloseable {
     }
 
     static LeafConfig config(Listener listener, LeafRemoteConfig... remotes) {
-        return new LeafConfig(listener, List.of(remotes), RECONNECT_MILLIS, 0, 0, 0);
+        return new LeafConfig(listener, List.of(remotes), RECONNECT_MILLIS, LinkTimeouts.DEFAULT, false);
     }
 
     static LeafRemoteBuilder remote(int port) {

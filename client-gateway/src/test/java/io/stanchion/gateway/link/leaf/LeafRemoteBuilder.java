@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.leaf;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
+import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.websocket.WebSocketOffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,9 @@ final class LeafRemoteBuilder {
                 ignoresDiscoveredServers,
                 firstInfoTimeoutMillis,
                 dialTimeoutMillis,
-                webSocket);
+                webSocket,
+                new LeafRole(true, false),
+                false,
+                null);
     }
 }

@@ -17,6 +17,8 @@ import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.link.leaf.LeafConfig.Authorization;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.NkeyPair;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
@@ -27,6 +29,7 @@ import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.gateway.security.jwt.ScriptedCallout;
 import io.stanchion.gateway.security.jwt.TrustedOperators;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
@@ -123,7 +126,6 @@ class SpokeLoginTest extends SpokeFixture {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'version':'2.9.24'                  | minimum version required is '2.10.0'
             'version':'2.10.0','cluster':'hub'  | remote leafnode has same cluster name
-            'version':'2.11.0','is_hub':true    | not supported
             'version':'2.11.0','gateway':'west' | a gateway has connected
             """)
     void shouldTellASpokeWhyItCannotBeLinked(String fields, String error) throws Exception {
@@ -252,5 +254,15 @@ class SpokeLoginTest extends SpokeFixture {
         linked(spoke);
         assertThat(hub.interestOfLinks()).containsExactly("early");
         assertThat(fetches).isEmpty();
+    }
+
+    @Test
+    void shouldAdmitAUserThatRequiresAProxyOnlyWithItsSignature() throws Exception {
+        NkeyPair proxy = new NkeyPair(Nkey.Role.USER, new byte[32]);
+        hub = network.hub(users(user("ann", Permissions.ALL).requiringProxyIf(true))
+                .withProxies(List.of(Nkey.parse(proxy.publicKey()))));
+
+        assertThat(connect(ANN).readAll()).endsWith(REFUSED);
+        linked(connect(nonce -> ANN + ",'proxy_sig':'" + proxy.sign(nonce.getBytes(StandardCharsets.US_ASCII)) + "'"));
     }
 }

@@ -61,7 +61,8 @@ class RouteLinkServiceTest {
                 false,
                 0,
                 OcspPeerSettings.OFF,
-                names);
+                names,
+                false);
     }
 
     /** {@link ReferenceRoutesTest} has the other versions, roles and features. */

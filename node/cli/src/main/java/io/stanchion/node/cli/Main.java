@@ -1,6 +1,8 @@
 package io.stanchion.node.cli;
 
+import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.security.ocsp.JsseStapling;
+import io.stanchion.gateway.security.tls.HostNames;
 import io.stanchion.node.cli.command.CommandTree;
 import io.stanchion.node.cli.logging.LogSetup;
 import io.stanchion.node.cli.process.SignalSender;
@@ -11,6 +13,7 @@ import io.stanchion.node.server.HeapRequirement;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The executable: reads its command line, runs a node until it is told to stop, and ends with a status that says how it went. */
 public final class Main {
@@ -48,6 +51,15 @@ public final class Main {
     private static void obey(ConfigLoader.Action action, ProgramName program, String... arguments)
             throws IOException, InterruptedException {
         if (action instanceof ConfigLoader.Run run) {
+            GatewayConfig gateway = run.config().gateway();
+            if (HostNames.shouldIgnoreSni(Stream.concat(
+                    Stream.of(
+                            gateway.tls(),
+                            gateway.webSocket().tls(),
+                            gateway.mqtt().tls()),
+                    run.config().links().portTls()))) {
+                System.setProperty(HostNames.DISABLED_EXTENSIONS, HostNames.SNI);
+            }
             LogSetup.apply(run.config().log());
             LibraryPreloader.loadLibraries();
             NodeProcess.ConfigSource again = () -> {

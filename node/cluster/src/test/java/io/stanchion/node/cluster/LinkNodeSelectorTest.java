@@ -80,6 +80,12 @@ class LinkNodeSelectorTest {
     }
 
     @Test
+    void shouldNotTransferLeadershipForLinksThatAUserOpens() {
+        assertThat(leaderA.betterLeaders(List.of(reach("b", LinkGroup.ofDiallingHubs("SHOP"), 1))))
+                .isEmpty();
+    }
+
+    @Test
     void shouldIgnoreANodeOnlyAfterItWasSilentInSeveralPollsInARow() {
         List<OpenLinkCount> all = List.of(reach("a", HUB, 1), reach("b", HUB, 1), reach("b", ROUTES, 1));
         for (int silence = 0; silence < 2; silence++) {

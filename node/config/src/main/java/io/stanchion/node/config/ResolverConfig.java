@@ -12,16 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param accountsMax maximum number of accounts in the directory
  * @param compareInterval interval between two comparisons with other nodes, or with the account server
  * @param server null unless the JWTs are fetched from a URL
+ * @param lookupTimeout null unless the directory is a cache of the JWTs that linked servers have
  */
 public record ResolverConfig(
         String directory,
         Deletion deletion,
         long accountsMax,
         Duration compareInterval,
-        @Nullable AccountServerConfig server) {
+        @Nullable AccountServerConfig server,
+        @Nullable Duration lookupTimeout) {
     public static final Duration COMPARE_INTERVAL = Duration.ofMinutes(1);
     public static final ResolverConfig MEMORY =
-            new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, COMPARE_INTERVAL, null);
+            new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, COMPARE_INTERVAL, null, null);
 
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(2);
 
@@ -34,7 +36,13 @@ public record ResolverConfig(
     }
 
     public static ResolverConfig of(AccountServerConfig server) {
-        return new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, REFRESH_INTERVAL, server);
+        return new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, REFRESH_INTERVAL, server, null);
+    }
+
+    /** @param ttl how long a JWT may be used without a refresh; zero for no limit */
+    public static ResolverConfig ofCache(String directory, Duration ttl, Duration lookupTimeout) {
+        Duration refresh = ttl.isZero() || ttl.compareTo(REFRESH_INTERVAL) > 0 ? REFRESH_INTERVAL : ttl;
+        return new ResolverConfig(directory, Deletion.REMOVES, Long.MAX_VALUE, refresh, null, lookupTimeout);
     }
 
     /** The files of {@code resolver_tls} that are in use. */

@@ -92,6 +92,7 @@ final class ServerLinkJson {
             long id,
             String name,
             boolean isSpoke,
+            @JsonInclude(NON_DEFAULT) boolean isIsolated,
             String account,
             String ip,
             int port,

@@ -66,7 +66,8 @@ public final class ServerLinkPages {
         return new Leaf(
                 link.id(),
                 link.identity().serverName(),
-                link.isDialled(),
+                link.identity().role().isSpoke(),
+                link.identity().role().isIsolated(),
                 link.identity().account(),
                 link.ip(),
                 link.port(),

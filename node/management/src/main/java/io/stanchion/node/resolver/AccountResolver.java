@@ -31,11 +31,15 @@ public interface AccountResolver extends AutoCloseable {
             throws IOException {
         ResolverConfig resolver = config.resolver();
         if (resolver.server() != null) {
-            return new UrlResolver(
+            return new FetchingResolver(
                     config,
                     FetchedJwts.open(dataDirectory.resolve(DataDirectory.ACCOUNTS), tokens, memory),
                     system,
                     replies);
+        }
+        if (resolver.lookupTimeout() != null) {
+            return new FetchingResolver(
+                    config, FetchedJwts.open(Path.of(resolver.directory()), tokens, memory), system, replies);
         }
         return resolver.hasDirectory()
                 ? new NatsBasedResolver(JwtDirectory.open(resolver, tokens), system, replies)

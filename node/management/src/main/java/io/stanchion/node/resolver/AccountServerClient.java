@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP client of an account server. Its calls block. Thread-safe. */
-final class AccountServerClient {
+final class AccountServerClient implements JwtSource {
     /** For the connection, for each read, and for the whole body. */
     private static final int TIMEOUT_MILLIS = 2_000;
 
@@ -43,19 +43,21 @@ final class AccountServerClient {
     }
 
     /** Checks that an account server answers: it has status 200 at the URL without a key. */
-    void probe() throws IOException {
+    @Override
+    public void probe() throws IOException {
         if (tryGet("") == null) {
             throw new IOException("cannot fetch " + config.url() + ": status 404, but this URL must have status 200");
         }
     }
 
-    /**
-     * @param key a valid public key
-     * @return the unchecked JWT; null if the server has no such account
-     * @throws IOException naming the URL
-     */
-    @Nullable
-    String tryGet(String key) throws IOException {
+    @Override
+    public String remedy() {
+        return "Start the account server, or correct resolver and resolver_tls";
+    }
+
+    /** @throws IOException naming the URL */
+    @Override
+    public @Nullable String tryGet(String key) throws IOException {
         String url = config.url() + key;
         HttpURLConnection http = newRequest(url);
         try {

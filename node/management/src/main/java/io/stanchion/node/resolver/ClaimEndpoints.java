@@ -66,10 +66,7 @@ final class ClaimEndpoints implements AutoCloseable {
 
     /** Queues the task with a copy of the request. */
     boolean accept(Message message, Task task) {
-        ByteBuf content = message.content();
-        int start = content.readerIndex() + message.headerBytes();
-        String body = content.toString(start, content.writerIndex() - start, StandardCharsets.UTF_8)
-                .strip();
+        String body = bodyOf(message);
         String subject = message.subject().toString();
         Subject reply = message.reply();
         try {
@@ -82,6 +79,13 @@ final class ClaimEndpoints implements AutoCloseable {
                             subject);
         }
         return true;
+    }
+
+    static String bodyOf(Message message) {
+        ByteBuf content = message.content();
+        int start = content.readerIndex() + message.headerBytes();
+        return content.toString(start, content.writerIndex() - start, StandardCharsets.UTF_8)
+                .strip();
     }
 
     /** Runs other work between two requests. */

@@ -225,6 +225,20 @@ final class FetchedJwts implements AutoCloseable {
         }
     }
 
+    /** Removes a fetched account at once, unless its JWT was issued after that time in Unix seconds. */
+    void remove(String key, long issuedAtMax) {
+        lock.lock();
+        try {
+            AccountJwt account = fetched.get(key);
+            if (account != null && account.head().issuedAt() <= issuedAtMax) {
+                unconfirmed.add(key);
+                onUnknown(key);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns false if the account has no file. */
     private boolean tryMoveToRemoved(String key) throws IOException {
         Path file = JwtFile.of(directory, key);

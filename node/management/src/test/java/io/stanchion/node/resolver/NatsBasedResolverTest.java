@@ -72,7 +72,7 @@ class NatsBasedResolverTest {
 
     private NatsBasedResolver serve(String node, JwtAuthenticator accounts) throws Exception {
         ResolverConfig config = new ResolverConfig(
-                directory.resolve(node).toString(), Deletion.RENAMES, 2, Duration.ofMillis(50), null);
+                directory.resolve(node).toString(), Deletion.RENAMES, 2, Duration.ofMillis(50), null, null);
         NatsBasedResolver served = new NatsBasedResolver(
                 JwtDirectory.open(config, accounts), system, new ClaimReplies("node-" + node, "N"));
         served.start(timers);

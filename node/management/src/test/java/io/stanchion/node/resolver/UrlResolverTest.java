@@ -79,7 +79,7 @@ class UrlResolverTest {
     private JwtAuthenticator startNode(String name, Duration refreshInterval) throws Exception {
         AccountServerConfig url = AccountServerConfig.parse(server.url().replace("//", "//ann:pw@"))
                 .orElseThrow();
-        ResolverConfig resolver = new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, refreshInterval, url);
+        ResolverConfig resolver = new ResolverConfig("", Deletion.REFUSED, Long.MAX_VALUE, refreshInterval, url, null);
         JwtAuthenticator node = newAuthenticator();
         started.add(AccountResolver.open(
                 new AccountsConfig(Map.of(), "$SYS", "$G", Set.of(), resolver),

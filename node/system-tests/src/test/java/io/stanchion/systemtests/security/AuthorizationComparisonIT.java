@@ -6,10 +6,13 @@ import static io.stanchion.systemtests.security.Probe.REFUSED;
 import static io.stanchion.systemtests.security.Probe.login;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.NkeyPair;
 import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.TestOperator;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,9 @@ class AuthorizationComparisonIT {
                 "authorization { timeout: 0 }",
                 "authorization { users: [] }",
                 "authorization { token: pw }",
+                "authorization { token: pw, user: '', password: '' }",
+                "authorization { token: '', user: ann, password: pw }",
+                "authorization { user: ann, password: pw, permissions: {publish: a} }",
                 "authorization { USER: ann, PASS: pw }",
                 "authorization { PASS: pw, user: ann, password: $PASS }",
                 "authorization { PASSWORD: pw, users: [{user: ann, password: $PASSWORD}] }",
@@ -146,10 +152,48 @@ class AuthorizationComparisonIT {
         Comparison.of(directory, config, GUEST).assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authorization { user: ann, password: pw, proxy_required: true }",
+                "authorization { users: [{user: ann, password: pw, proxy_required: true}] }, no_auth_user: ann"
+            })
+    void shouldAdmitAUserOnlyThroughATrustedProxy(String config) throws Exception {
+        assertNeedsProxy(config, "'user':'ann','pass':'pw'");
+    }
+
     @Test
-    void shouldRefusePermissionsThatNatsServerIgnores() throws Exception {
-        Comparison.of(directory, "authorization { user: ann, password: pw, permissions: {publish: a} }", ANN)
-                .assertDifference(Difference.LOGIN_MISTAKES, ACCEPTED, INVALID);
+    void shouldAdmitAJwtOnlyThroughATrustedProxy() throws Exception {
+        TestOperator operator = new TestOperator();
+        assertNeedsProxy(
+                "operator: %s, resolver: MEMORY, resolver_preload { %s: %s }"
+                        .formatted(operator.operatorJwt(""), operator.accountId(), operator.accountJwt()),
+                "'jwt':'" + operator.userJwt(",\"bearer_token\":true,\"proxy_required\":true") + "'");
+    }
+
+    private void assertNeedsProxy(String config, String fields) throws Exception {
+        byte[] otherSeed = new byte[32];
+        otherSeed[0] = 1;
+        NkeyPair trusted = new NkeyPair(Nkey.Role.USER, new byte[32]);
+        Comparison.of(
+                        directory,
+                        config + "\nproxies { trusted: [{key: " + trusted.publicKey() + "}] }",
+                        Probe.signedBy(trusted, fields),
+                        Probe.signedBy(trusted, "'user':'ann'"),
+                        Probe.signedBy(new NkeyPair(Nkey.Role.USER, otherSeed), fields),
+                        login(fields),
+                        ANONYMOUS)
+                .assertBoth(ACCEPTED, REFUSED, REFUSED, REFUSED, REFUSED);
+    }
+
+    @Test
+    void shouldRefuseAClientThatNeedsHeadersIfTheyAreOff() throws Exception {
+        Comparison.of(
+                        directory,
+                        "no_header_support: true",
+                        login("'headers':true"),
+                        login("'headers':true,'no_responders':true"))
+                .assertBoth(ACCEPTED, REFUSED);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.stanchion.gateway.security.NkeyPair;
 import io.stanchion.gateway.security.tls.CertificateSelector;
 import io.stanchion.gateway.security.tls.CertifiedKey;
 import java.io.BufferedReader;
@@ -38,6 +39,18 @@ interface Probe {
         return port -> {
             try (Socket socket = open(port)) {
                 return converse(socket, fields);
+            }
+        };
+    }
+
+    /** Also signs the nonce, as a NATS proxy with this key does. */
+    static Probe signedBy(NkeyPair proxy, String fields) {
+        return port -> {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+                String info = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+                String nonce = info.replaceAll(".*\"nonce\":\"([^\"]*)\".*", "$1");
+                return converse(socket, fields + ",'proxy_sig':'" + proxy.sign(nonce.getBytes(UTF_8)) + "'");
             }
         };
     }

@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * The block {@code authorization}: who may connect.
  *
  * @param isSingle whether the only user, or the token, is set directly in the block
+ * @param requiresProxy applies to each single user or token, also to that of a flag or of another port
  */
 public record Authorization(
         List<User> users,
         boolean isSingle,
         Duration timeout,
-        @Nullable CalloutService callout) {
+        @Nullable CalloutService callout,
+        boolean requiresProxy) {
     /** Formats the block as configuration lines, without secrets. */
     String show() {
         List<String> parts = new ArrayList<>();
@@ -52,6 +54,9 @@ public record Authorization(
         }
         if (!user.permissions().areAll() || user.permissions().responsesMax() != 0) {
             parts.add("permissions: " + show(user.permissions()));
+        }
+        if (user.requiresProxy()) {
+            parts.add("proxy_required: true");
         }
         if (!user.connectionTypes().isEmpty()) {
             parts.add("allowed_connection_types: " + user.connectionTypes());

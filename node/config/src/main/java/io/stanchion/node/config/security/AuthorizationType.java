@@ -9,7 +9,6 @@ import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
 import io.stanchion.node.config.type.NestedType;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,33 +29,46 @@ public final class AuthorizationType extends NestedType<Authorization> {
         ConfigValue defaults = block.take(DEFAULT_PERMISSIONS);
         Permissions permissions = defaults == null ? Permissions.ALL : new PermissionsReader(faults).read(defaults);
         List<User> users = new UsersReader(Account.GLOBAL, permissions, faults).read(block.take("users"));
+        boolean requiresProxy = block.takeFlag("proxy_required");
         User single = single(block, users);
         if (single != null && !users.isEmpty()) {
             block.fault("a user, password or token beside users; write it into the list users");
         } else if (single != null) {
-            users = List.of(single);
-            if (defaults != null && new BlockReader(value, new ArrayList<>()).take("token") == null) {
-                block.fault(
-                        "permissions beside a single user have no effect in nats-server, so it is not clear what is wanted; write the"
-                                + " user into the list users, or remove the permissions");
-            } else if (defaults != null) {
+            users = List.of(single.requiringProxyIf(requiresProxy));
+            if (defaults != null) {
                 block.warn(
                         defaults,
-                        "permissions: no effect here: as in nats-server, a token may do everything; to restrict clients, write them into the list users");
+                        "permissions: no effect here: as in nats-server, a single user or a token may do everything; to restrict clients, write them into the list users");
             }
         }
         ConfigValue callout = block.take("auth_callout auth_hook");
-        UsersReader.refuseProxyRequired(block);
+        if (requiresProxy && single == null) {
+            block.warn(
+                    value,
+                    "proxy_required: as in nats-server, it applies only to a single user or token here; set it for each user in users");
+        }
         block.finish();
         return new Authorization(
-                users, single != null, timeout, callout == null ? null : AuthCalloutReader.read(callout, faults));
+                users,
+                single != null,
+                timeout,
+                callout == null ? null : AuthCalloutReader.read(callout, faults),
+                requiresProxy);
     }
 
     /** The user or the token that is set directly in the block. */
     private static @Nullable User single(BlockReader block, List<User> listed) {
         String name = block.takeText("user username");
-        Password password = UsersReader.password(block, "password pass");
-        Password token = UsersReader.password(block, "token");
+        String passwordText = block.takeText("password pass");
+        String tokenText = block.takeText("token");
+        // A template often has all keys. The empty ones admit nobody if another login is set.
+        if (!listed.isEmpty() || emptyToNull(tokenText) != null || emptyToNull(passwordText) != null) {
+            name = emptyToNull(name);
+            passwordText = emptyToNull(passwordText);
+            tokenText = emptyToNull(tokenText);
+        }
+        Password password = passwordText == null ? null : UsersReader.password(block, "password", passwordText);
+        Password token = tokenText == null ? null : UsersReader.password(block, "token", tokenText);
         if (token != null && (name != null || password != null)) {
             block.fault("has a token beside a user or password; clients send one or the other, so remove one");
         }
@@ -71,6 +83,10 @@ public final class AuthorizationType extends NestedType<Authorization> {
             block.fault("user and password must be set together");
         }
         return name == null ? null : new User(name, password, null, Permissions.ALL, Set.of());
+    }
+
+    private static @Nullable String emptyToNull(@Nullable String text) {
+        return text == null || text.isEmpty() ? null : text;
     }
 
     @Override

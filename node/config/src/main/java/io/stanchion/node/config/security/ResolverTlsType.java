@@ -25,8 +25,7 @@ public final class ResolverTlsType extends NestedType<OutboundTlsSettings> {
     @Override
     public String show(OutboundTlsSettings value) {
         return new Shown()
-                .text("cert_file", value.certificate().file())
-                .text("key_file", value.key().file())
+                .add("certs", TlsType.showCertificates(value.certificates()))
                 .text("ca_file", value.authority().file())
                 .add("insecure", String.valueOf(value.skipsVerification()))
                 .toString();

@@ -7,6 +7,7 @@ import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
+import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.ValueType;
 import io.stanchion.node.config.type.ValueTypes;
 import io.stanchion.proto.GoDuration;
@@ -20,6 +21,8 @@ import java.util.regex.Pattern;
 /** Reads the setting {@code resolver} of nats-server. */
 public final class ResolverType implements ValueType<ResolverConfig> {
     private static final String FULL = "FULL";
+    private static final String CACHE = "CACHE";
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofMillis(1_900);
     private static final Pattern URL = Pattern.compile("(?i)URL\\(\\s*\"?([^\\s\"]*)\"?\\s*\\)");
 
     @Override
@@ -30,6 +33,12 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         BlockReader block = new BlockReader(value, faults);
         String type = block.takeTextOr("type", "").toUpperCase(Locale.ROOT);
         String directory = block.takeTextOr("dir", "");
+        if (directory.isEmpty() && (type.equals(FULL) || type.equals(CACHE))) {
+            block.fault("dir: is missing; set a directory for the account JWTs");
+        }
+        if (type.equals(CACHE)) {
+            return readCache(block, directory);
+        }
         boolean mayDelete = block.takeFlag("allow_delete");
         boolean removes = block.takeFlag("hard_delete");
         Long limit = block.take("limit", ValueTypes.NUMBER);
@@ -40,9 +49,7 @@ public final class ResolverType implements ValueType<ResolverConfig> {
             return ResolverConfig.MEMORY;
         }
         if (!type.equals(FULL)) {
-            block.fault("type: must be full or memory. A node keeps all accounts, so there is no cache");
-        } else if (directory.isEmpty()) {
-            block.fault("dir: is missing; set a directory for the account JWTs");
+            block.fault("type: must be full, cache or memory");
         }
         if (removes && !mayDelete) {
             block.fault("hard_delete: has no effect without allow_delete: true");
@@ -52,7 +59,19 @@ public final class ResolverType implements ValueType<ResolverConfig> {
                 mayDelete ? (removes ? Deletion.REMOVES : Deletion.RENAMES) : Deletion.REFUSED,
                 limit == null || limit <= 0 ? Long.MAX_VALUE : limit,
                 interval == null ? ResolverConfig.COMPARE_INTERVAL : interval,
+                null,
                 null);
+    }
+
+    private static ResolverConfig readCache(BlockReader block, String directory) {
+        ResolverConfig cache = ResolverConfig.ofCache(
+                directory,
+                NestedType.seconds(block, "ttl", Duration.ZERO),
+                NestedType.seconds(block, "timeout", LOOKUP_TIMEOUT));
+        block.ignore("limit", "the cache is limited by the memory that it takes");
+        block.ignore("allow_delete hard_delete interval", "it is for the type full");
+        block.finish();
+        return cache;
     }
 
     private static boolean isMemory(String type) {
@@ -76,6 +95,13 @@ public final class ResolverType implements ValueType<ResolverConfig> {
         if (server != null) {
             String login = server.login().isEmpty() ? "" : server.login() + "@";
             return ValueTypes.TEXT.show("URL(" + server.url().toString().replaceFirst("://", "://" + login) + ")");
+        } else if (value.lookupTimeout() != null) {
+            return new NestedType.Shown()
+                    .add("type", "cache")
+                    .text("dir", value.directory())
+                    .time("ttl", value.compareInterval())
+                    .time("timeout", value.lookupTimeout())
+                    .toString();
         } else if (!value.hasDirectory()) {
             return "MEMORY";
         }

@@ -21,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the block {@code tls} of nats-server. */
@@ -80,7 +79,13 @@ public final class TlsType extends NestedType<TlsSettings> {
                 isMutual
                         ? new PeerNames(
                                 demanded == ClientCertificate.IS_LOGIN, block.takeFlag(KNOWN_URLS), "", List.of())
-                        : PeerNames.ANY);
+                        : PeerNames.ANY,
+                isMutual && block.takeFlag("insecure"));
+        if (settings.skipsVerification()) {
+            block.warn(
+                    value,
+                    "insecure: a dialled route or gateway is not verified, so an impostor gets its login and all accounts; remove it, and set ca_file. The nodes of one cluster always verify each other");
+        }
         if (settings.ocspPeer().isOn() && !settings.requiresCertificate()) {
             block.fault("ocsp_peer: needs the certificates of clients; add verify: true");
         }
@@ -101,7 +106,6 @@ public final class TlsType extends NestedType<TlsSettings> {
             block.ignore("connection_rate_limit", "as in nats-server, it applies only to the port for plain NATS");
         }
         if (port == Port.SERVERS) {
-            refuse(block, "insecure", "remove it, and name the authority of the other servers in ca_file");
             block.ignore("ocsp_peer", "as in nats-server, the setting ocsp decides whether servers check each other");
             block.ignore("handshake_first first immediate", "TLS always begins at the first byte");
         } else {
@@ -134,9 +138,6 @@ public final class TlsType extends NestedType<TlsSettings> {
      */
     public static OutboundTlsSettings readOutbound(BlockReader block, String path, List<Fault> faults) {
         List<Files> certificates = certificates(block, faults);
-        if (certificates.size() > 1) {
-            block.fault("certs: a node presents one certificate when it dials; remove the others");
-        }
         Files own = certificates.isEmpty() ? new Files("", "") : certificates.get(0);
         OutboundTlsSettings settings = new OutboundTlsSettings(
                 new Named(path + ".cert_file", own.certificate()),
@@ -145,7 +146,8 @@ public final class TlsType extends NestedType<TlsSettings> {
                 block.takeFlag("insecure"),
                 minVersion(block),
                 cipherSuites(block, faults),
-                pins(block, faults));
+                pins(block, faults),
+                certificates.stream().skip(1).toList());
         block.take("verify"); // only insecure turns verification off, in nats-server too
         block.ignore(
                 "verify_and_map connection_rate_limit " + KNOWN_URLS, "it is for connections that a server accepts");
@@ -277,12 +279,10 @@ public final class TlsType extends NestedType<TlsSettings> {
             return "";
         }
         List<String> parts = new ArrayList<>();
-        parts.add("certs: ["
-                + value.certificates().stream()
-                        .map(files -> "{ cert_file: " + ValueTypes.TEXT.show(files.certificate()) + ", key_file: "
-                                + ValueTypes.TEXT.show(files.key()) + " }")
-                        .collect(Collectors.joining(", "))
-                + "]");
+        parts.add("certs: " + showCertificates(value.certificates()));
+        if (value.skipsVerification()) {
+            parts.add("insecure: true");
+        }
         if (!value.authorityFile().isEmpty()) {
             parts.add("ca_file: " + ValueTypes.TEXT.show(value.authorityFile()));
         }
@@ -331,5 +331,17 @@ public final class TlsType extends NestedType<TlsSettings> {
             parts.add(KNOWN_URLS + ": true");
         }
         return parts;
+    }
+
+    /** Empty for none. */
+    public static String showCertificates(List<Files> certificates) {
+        return certificates.isEmpty()
+                ? ""
+                : certificates.stream()
+                        .map(files -> new Shown()
+                                .text("cert_file", files.certificate())
+                                .text("key_file", files.key()))
+                        .toList()
+                        .toString();
     }
 }

@@ -9,7 +9,6 @@ import io.stanchion.node.config.syntax.ConfigValue;
 import io.stanchion.node.config.syntax.ConfigValue.Listing;
 import io.stanchion.node.config.type.BlockReader;
 import io.stanchion.node.config.type.InvalidValueException.Fault;
-import io.stanchion.node.config.type.NestedType;
 import io.stanchion.node.config.type.Secret;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -63,12 +62,6 @@ public final class UsersReader {
         }
     }
 
-    /** Ignoring the key would admit clients that bypass the proxy. */
-    public static void refuseProxyRequired(BlockReader block) {
-        NestedType.refuse(
-                block, "proxy_required", "remove it, and admit only the proxy with a firewall or a client certificate");
-    }
-
     /** @param value null if there is no list */
     List<User> read(@Nullable ConfigValue value) {
         List<User> users = new ArrayList<>();
@@ -102,7 +95,7 @@ public final class UsersReader {
         ConfigValue own = block.take("permissions permission authorization");
         Permissions permissions = own == null ? defaults : new PermissionsReader(faults).read(own);
         Set<ConnectionType> types = types(block.take("allowed_connection_types connection_types clients"));
-        refuseProxyRequired(block);
+        boolean requiresProxy = block.takeFlag("proxy_required");
         block.finish();
         if (key != null) {
             Nkey nkey = Nkey.parse(key);
@@ -113,13 +106,13 @@ public final class UsersReader {
             if (name != null || (secret != null && !secret.isEmpty())) {
                 block.fault("a user has a password or an nkey, not both; remove one");
             }
-            return new User(key, null, nkey, permissions, types, account);
+            return new User(key, null, nkey, permissions, types, account, requiresProxy);
         }
         if (name == null) {
             block.fault("a user needs a name and a password, or an nkey: {user: alice, password: \"...\"}");
             return null;
         }
-        return new User(name, password, null, permissions, types, account);
+        return new User(name, password, null, permissions, types, account, requiresProxy);
     }
 
     private Set<ConnectionType> types(@Nullable ConfigValue value) {

@@ -26,7 +26,7 @@ final class JetStreamClusterSettings {
     private static final Pattern NOT_IN_ID = Pattern.compile("[^A-Za-z0-9_-]");
 
     private static final Set<String> TUNING_OF_ROUTES =
-            Set.of("ping_interval", "ping_max", "write_deadline", "connect_retries");
+            Set.of("ping_interval", "ping_max", "write_deadline", "write_timeout", "connect_retries");
 
     private JetStreamClusterSettings() {}
 

@@ -41,12 +41,17 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
                 users.add(user);
             }
         }
+        boolean requiresProxy = block.takeFlag("proxy_required");
         User single = user(block, account);
         if (single != null && !users.isEmpty()) {
             block.fault("a user beside users; write it into the list users");
         } else if (single != null) {
             users.add(single);
         }
+        if (requiresProxy && users.isEmpty()) {
+            block.warn(value, "proxy_required: no effect here: as in nats-server, it is for the users of this block");
+        }
+        users.replaceAll(user -> user.requiringProxyIf(requiresProxy));
         return new LeafConfig.Authorization(List.copyOf(users), account, timeout.toMillis());
     }
 
@@ -55,7 +60,7 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
         String name = block.takeTextOr("user username", "");
         Password password = UsersReader.password(block, "password pass");
         String key = block.takeTextOr("nkey", "");
-        UsersReader.refuseProxyRequired(block);
+        boolean requiresProxy = block.takeFlag("proxy_required");
         for (String unsupported : List.of("token", "permissions")) {
             refuse(block, unsupported, "remove this block authorization, so that leaf nodes log in like clients");
         }
@@ -72,7 +77,13 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
         return login.isEmpty()
                 ? null
                 : new User(
-                        login, password, nkey, Permissions.ALL, Set.of(), account.isEmpty() ? Account.GLOBAL : account);
+                        login,
+                        password,
+                        nkey,
+                        Permissions.ALL,
+                        Set.of(),
+                        account.isEmpty() ? Account.GLOBAL : account,
+                        requiresProxy);
     }
 
     @Override
@@ -81,7 +92,8 @@ final class LeafLoginsType extends NestedType<LeafConfig.Authorization> {
                 .map(user -> new Shown()
                         .text(user.nkey() == null ? "user" : "nkey", user.name())
                         .text("password", user.password() == null ? "" : Secret.SHOWN)
-                        .text("account", user.account()))
+                        .text("account", user.account())
+                        .flag("proxy_required", user.requiresProxy()))
                 .toList();
         return new Shown()
                 .add("users", users.isEmpty() ? "" : users.toString())

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkUrl;
 import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
+import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.gateway.websocket.WebSocketOffer;
 import io.stanchion.node.config.type.Secret;
@@ -31,9 +32,14 @@ record LeafRemoteEntry(
         Duration firstInfoTimeout,
         @Nullable Duration dialTimeout,
         WebSocketOffer webSocket,
+        boolean isHub,
+        boolean isolates,
+        boolean requestsIsolation,
+        @Nullable RemoteProxy proxy,
         boolean isDisabled) {
 
-    LeafRemoteConfig build(Duration commonDialTimeout, TlsSettings ofPort) {
+    LeafRemoteConfig build(SettingValues values) {
+        TlsSettings ofPort = values.get(LeafSettings.TLS);
         return new LeafRemoteConfig(
                 urls,
                 account.isEmpty() ? Account.GLOBAL : account,
@@ -48,7 +54,11 @@ record LeafRemoteEntry(
                 noRandomize,
                 ignoresDiscoveredServers,
                 firstInfoTimeout.toMillis(),
-                Objects.requireNonNullElse(dialTimeout, commonDialTimeout).toMillis(),
-                webSocket);
+                Objects.requireNonNullElse(dialTimeout, values.get(LeafSettings.DIAL_TIMEOUT))
+                        .toMillis(),
+                webSocket,
+                new LeafRole(!isHub, isolates || values.get(LeafSettings.ISOLATE)),
+                requestsIsolation,
+                proxy == null ? null : proxy.build());
     }
 }

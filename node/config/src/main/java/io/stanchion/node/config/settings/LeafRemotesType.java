@@ -48,14 +48,14 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
                 new WebSocketOffer(
                         block.takeFlag("ws_compression ws_compress websocket_compression websocket_compress"),
                         block.takeFlag("ws_no_masking websocket_no_masking")),
+                block.takeFlag("hub"),
+                block.takeFlag("isolate_leafnode_interest isolate"),
+                block.takeFlag("request_isolation"),
+                RemoteProxy.takeFrom(block, faults),
                 block.takeFlag("disabled"));
         if (remote.urls().stream().map(LinkUrl::isWebSocket).distinct().count() > 1) {
             block.fault("urls: mixes WebSocket URLs with others; use one kind");
         }
-        refuse(block, "hub", "remove it, and let the other server dial this one");
-        refuse(block, "isolate_leafnode_interest isolate", "remove it");
-        refuse(block, "request_isolation", "remove it, or set isolate at the hub");
-        refuse(block, "proxy", "remove it, and dial the hub directly");
         for (String key : List.of("user username", "password pass", "token")) {
             refuse(block, key, "put the login into the URL, like \"nats://user:password@host\"");
         }
@@ -106,6 +106,10 @@ final class LeafRemotesType extends NestedType<List<LeafRemoteEntry>> {
                 .time("dial_timeout", remote.dialTimeout())
                 .flag("ws_compression", remote.webSocket().compression())
                 .flag("ws_no_masking", remote.webSocket().noMasking())
+                .flag("hub", remote.isHub())
+                .flag("isolate", remote.isolates())
+                .flag("request_isolation", remote.requestsIsolation())
+                .add("proxy", RemoteProxy.show(remote.proxy()))
                 .flag("disabled", remote.isDisabled())
                 .toString();
     }

@@ -50,6 +50,11 @@ final class LeafSettings {
             ValueTypes.SECONDS,
             Duration.ofMillis(LeafConfig.RECONNECT_MILLIS),
             "between two attempts to reach a hub");
+    static final Setting<Boolean> ISOLATE = PORT.fixed(
+            "isolate_leafnode_interest isolate",
+            ValueTypes.BOOL,
+            false,
+            "hide the subscriptions of leaf nodes from each other");
     static final Setting<Duration> DIAL_TIMEOUT = PORT.reloaded(
             "dial_timeout",
             ValueTypes.SECONDS,
@@ -87,13 +92,10 @@ final class LeafSettings {
         LinkTimeouts timeouts = PORT.timeouts(values, Duration.ZERO, Long.MAX_VALUE);
         return new LeafConfig(
                 PORT.isOpen(values) ? listener(values) : LeafConfig.Listener.OFF,
-                enabled(values).stream()
-                        .map(remote -> remote.build(values.get(DIAL_TIMEOUT), values.get(TLS)))
-                        .toList(),
+                enabled(values).stream().map(remote -> remote.build(values)).toList(),
                 values.get(RECONNECT).toMillis(),
-                timeouts.pingIntervalMillis(),
-                timeouts.pingsMax(),
-                timeouts.writeDeadlineMillis());
+                timeouts,
+                values.get(ISOLATE));
     }
 
     private static LeafConfig.Listener listener(SettingValues values) {
@@ -168,7 +170,7 @@ final class LeafSettings {
         String key = "leafnodes.remotes";
         Set<String> names = new HashSet<>();
         for (LeafRemoteEntry remote : enabled(values)) {
-            LeafRemoteConfig built = remote.build(values.get(DIAL_TIMEOUT), values.get(TLS));
+            LeafRemoteConfig built = remote.build(values);
             checkAccount(built.account(), REMOTES, values, errors);
             if (remote.tls() == null && !values.get(TLS).pinnedKeys().isEmpty()) {
                 errors.warn(
@@ -184,11 +186,17 @@ final class LeafSettings {
                 errors.add(location, key, "two remotes have the same account and addresses; remove one");
             }
         }
-        if (!names.isEmpty() && SuperClusterSettings.areOn(values)) {
-            errors.add(
+        if (SuperClusterSettings.areOn(values) && !enabled(values).stream().allMatch(LeafRemoteEntry::isHub)) {
+            errors.warn(
                     location,
-                    key,
-                    "a cluster with gateways cannot be a leaf node; remove one of the two, or let the other side dial");
+                    key
+                            + ": messages do not pass between a hub and the gateways; give the remote to each cluster that needs the hub");
+        }
+        if (values.get(ClusterSettings.CLUSTERED) && enabled(values).stream().anyMatch(LeafRemoteEntry::isHub)) {
+            errors.warn(
+                    location,
+                    key
+                            + ": a server that several nodes dial with hub: true sends each message to all of them; give that remote to one node only");
         }
     }
 

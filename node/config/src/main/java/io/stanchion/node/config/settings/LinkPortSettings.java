@@ -25,6 +25,7 @@ final class LinkPortSettings {
     private final Setting<Duration> pingInterval;
     private final Setting<Integer> pingsMax;
     private final Setting<Duration> writeDeadline;
+    private final Setting<Boolean> retriesWrites;
 
     /** Completes "the port for". */
     final String purpose;
@@ -39,6 +40,8 @@ final class LinkPortSettings {
         this.pingsMax = reloaded("ping_max", ValueTypes.count(1, Integer.MAX_VALUE), null, "unanswered pings");
         this.writeDeadline =
                 reloaded("write_deadline", ValueTypes.duration(MILLISECOND), null, "for a server to take its bytes");
+        this.retriesWrites =
+                reloaded("write_timeout", new WriteTimeoutType(true), null, "close ends a link that reads slowly");
     }
 
     /** Adds a setting that only a restart changes. */
@@ -88,6 +91,7 @@ final class LinkPortSettings {
                 ping == null ? inheritedMillis : ping.toMillis(),
                 Objects.requireNonNullElse(values.find(pingsMax), 0),
                 Objects.requireNonNullElse(values.find(writeDeadline), Duration.ZERO)
-                        .toMillis());
+                        .toMillis(),
+                Objects.requireNonNullElse(values.find(retriesWrites), true));
     }
 }

@@ -77,22 +77,24 @@ final class LoginSettings {
         Duration timeout = inFile == null ? Duration.ofMillis(Authenticator.TIMEOUT_MILLIS) : inFile.timeout();
         try {
             List<User> users = new ArrayList<>(inFile == null || inFile.isSingle() ? List.of() : inFile.users());
-            users.add(
-                    user.isEmpty()
-                            ? User.withToken(Password.of(secret))
-                            : new User(
-                                    user,
-                                    values.isSet(ExternalNatsSettings.PASSWORD) ? Password.of(secret) : null,
-                                    null,
-                                    Permissions.ALL,
-                                    Set.of()));
+            User added = user.isEmpty()
+                    ? User.withToken(Password.of(secret))
+                    : new User(
+                            user,
+                            values.isSet(ExternalNatsSettings.PASSWORD) ? Password.of(secret) : null,
+                            null,
+                            Permissions.ALL,
+                            Set.of());
+            boolean requiresProxy = inFile != null && inFile.requiresProxy();
+            users.add(added.requiringProxyIf(requiresProxy));
             values.put(
                     SettingDefinitions.AUTHORIZATION,
                     new Authorization(
                             List.copyOf(users),
                             listedUsers(values).isEmpty(),
                             timeout,
-                            AuthCalloutSettings.service(values)),
+                            AuthCalloutSettings.service(values),
+                            requiresProxy),
                     location);
         } catch (IllegalArgumentException e) {
             errors.add(location, "the password " + e.getMessage());
@@ -291,11 +293,12 @@ final class LoginSettings {
         long timeoutMillis = authorization == null
                 ? Authenticator.TIMEOUT_MILLIS
                 : authorization.timeout().toMillis();
-        return OperatorSettings.areOn(values)
+        Authenticator logins = OperatorSettings.areOn(values)
                 ? OperatorSettings.authenticator(values, timeoutMillis)
                 : AuthCalloutSettings.applyTo(
                         new Authenticator(users(values), values.get(SettingDefinitions.NO_AUTH_USER), timeoutMillis),
                         values);
+        return logins.withProxies(values.get(SettingDefinitions.PROXIES));
     }
 
     /**

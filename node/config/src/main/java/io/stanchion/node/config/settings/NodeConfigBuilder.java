@@ -142,7 +142,9 @@ final class NodeConfigBuilder {
                 values.get(SettingDefinitions.MAX_SUB_TOKENS),
                 values.get(SettingDefinitions.PING_INTERVAL).toMillis(),
                 values.get(SettingDefinitions.PING_MAX),
-                values.get(SettingDefinitions.WRITE_DEADLINE).toMillis());
+                values.get(SettingDefinitions.WRITE_DEADLINE).toMillis(),
+                values.get(SettingDefinitions.WRITE_TIMEOUT),
+                !values.get(SettingDefinitions.NO_HEADER_SUPPORT));
     }
 
     private MonitorConfig monitor() {

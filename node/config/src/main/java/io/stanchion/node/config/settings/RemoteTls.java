@@ -48,8 +48,7 @@ record RemoteTls(OutboundTlsSettings files, Duration timeout, boolean isFirst, O
         return tls == null
                 ? ""
                 : new NestedType.Shown()
-                        .text("cert_file", tls.files.certificate().file())
-                        .text("key_file", tls.files.key().file())
+                        .add("certs", TlsType.showCertificates(tls.files.certificates()))
                         .text("ca_file", tls.files.authority().file())
                         .flag("insecure", tls.files.skipsVerification())
                         .text("min_version", tls.files.minVersion().replace("TLSv", ""))

@@ -38,7 +38,7 @@ record ServerLogin(String user, Secret password, Duration timeout) {
             for (String key : List.of("token", "users", "nkey", "auth_callout auth_hook")) {
                 refuse(block, key, "servers log in with one user and password, or with certificates");
             }
-            UsersReader.refuseProxyRequired(block);
+            block.ignore("proxy_required", "as in nats-server, it is for clients and leaf nodes");
             refuse(
                     block,
                     "permissions default_permissions default_permission",

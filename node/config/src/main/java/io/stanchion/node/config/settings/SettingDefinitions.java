@@ -1,5 +1,6 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.ocsp.OcspSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.NodeConfig.LogFormat;
@@ -9,6 +10,7 @@ import io.stanchion.node.config.security.Authorization;
 import io.stanchion.node.config.security.AuthorizationType;
 import io.stanchion.node.config.security.OcspCacheType;
 import io.stanchion.node.config.security.OcspStaplingType;
+import io.stanchion.node.config.security.ProxiesType;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigValue;
@@ -49,6 +51,8 @@ public final class SettingDefinitions {
             "",
             "host[:port] that clients are told",
             "client_advertise");
+    static final Setting<List<Nkey>> PROXIES =
+            top(ReloadScope.CLIENTS, "proxies", new ProxiesType(), List.of(), "the keys of trusted NATS proxies");
     static final Setting<Boolean> PROXY_PROTOCOL = top(
             ReloadScope.CLIENTS,
             "proxy_protocol",
@@ -185,6 +189,10 @@ public final class SettingDefinitions {
             ValueTypes.duration(Duration.ofMillis(1)),
             Duration.ofSeconds(10),
             "for a client to take its bytes");
+    static final Setting<Boolean> WRITE_TIMEOUT =
+            top("write_timeout", new WriteTimeoutType(false), false, "retry keeps a client that reads slowly");
+    static final Setting<Boolean> NO_HEADER_SUPPORT =
+            top("no_header_support", ValueTypes.BOOL, false, "clients neither send nor receive headers");
     static final Setting<Duration> PING_INTERVAL = top(
             ReloadScope.CLIENTS,
             "ping_interval",

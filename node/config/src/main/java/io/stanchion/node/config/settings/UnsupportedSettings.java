@@ -76,7 +76,7 @@ public final class UnsupportedSettings {
         warn(Section.TOP, "trace_headers", ValueTypes.BOOL, "no effect here: traces show headers with the message");
         warn(
                 Section.TOP,
-                "no_fast_producer_stall max_closed_clients write_timeout connect_error_reports reconnect_error_reports"
+                "no_fast_producer_stall max_closed_clients connect_error_reports reconnect_error_reports"
                         + " disable_sublist_cache no_sublist_cache feature_flags",
                 ValueTypes.ANYTHING,
                 "no effect here: this server has nothing to tune there");
@@ -86,11 +86,9 @@ public final class UnsupportedSettings {
                 ValueTypes.ANYTHING,
                 "no effect here: profile the JVM instead, for example with jcmd PID JFR.start",
                 "profile");
-        refuse(Section.TOP, "no_header_support", ValueTypes.BOOL, on("headers cannot be turned off; remove it"));
     }
 
     private static void security() {
-        refuse(Section.TOP, "proxies", ValueTypes.ANYTHING, asked("trusted proxies are not supported; remove it"));
         warn(
                 Section.TOP,
                 "no_system_account no_system no_sys_acc",
@@ -140,21 +138,9 @@ public final class UnsupportedSettings {
 
     private static void links() {
         ValueType<ConfigValue> any = ValueTypes.ANYTHING;
-        for (Section in : List.of(Section.LEAFNODES, Section.GATEWAY, Section.ROUTES)) {
-            warn(
-                    in,
-                    "write_timeout",
-                    any,
-                    "no effect here: a link is closed if it takes no byte within the write_deadline");
-        }
         for (Section in : List.of(Section.LEAFNODES, Section.ROUTES)) {
             warn(in, "compression", any, asked("no effect here: links are not compressed"));
         }
-        refuse(
-                Section.LEAFNODES,
-                "isolate_leafnode_interest isolate",
-                any,
-                asked("leaf nodes cannot be isolated from each other; remove it, and give them different accounts"));
         warn(Section.ROUTES, "pool_size accounts", any, "no effect here: one connection carries all accounts");
         warn(Section.ROUTES, "connect_backoff", ValueTypes.BOOL, on("no effect here: routes are dialled every second"));
     }

@@ -119,7 +119,11 @@ final class WebSocketSettings {
             return null; // with an operator, a block "authorization" can only have a timeout
         }
         Authorization common = values.find(SettingDefinitions.AUTHORIZATION);
-        List<User> ownUsers = own == null ? List.of() : LoginSettings.withLoginsByName(own.users().stream(), values);
+        boolean requiresProxy = common != null && common.requiresProxy();
+        List<User> ownUsers = own == null
+                ? List.of()
+                : LoginSettings.withLoginsByName(
+                        own.users().stream().map(user -> user.requiringProxyIf(requiresProxy)), values);
         boolean hasUsers = !ownUsers.isEmpty();
         Authorization timed = own == null ? common : own;
         Authenticator port = new Authenticator(
@@ -127,7 +131,7 @@ final class WebSocketSettings {
                 hasUsers || !noAuthUser.isEmpty() ? noAuthUser : values.get(SettingDefinitions.NO_AUTH_USER),
                 timed == null ? Authenticator.TIMEOUT_MILLIS : timed.timeout().toMillis(),
                 ConnectionType.WEBSOCKET);
-        return AuthCalloutSettings.applyTo(port, values);
+        return AuthCalloutSettings.applyTo(port, values).withProxies(values.get(SettingDefinitions.PROXIES));
     }
 
     static void check(SettingValues values, ConfigErrors errors) {

@@ -195,7 +195,7 @@ class AuthorizationTest {
             authorization { password: pw }                           | must be set together
             authorization { token: x, user: ann, password: pw }      | remove one
             authorization { user: a, password: b, users: [{ user: c, password: d }] } | into the list users
-            authorization { user: a, password: b, permissions { publish: x } } | write the user into the list users
+            authorization { user: a, password: "", token: t }        | remove one
             authorization { users: { user: a } }                     | must be a list
             authorization { users: [{ user: a, password: b }, { user: a, password: c }] } | two users of this name
             authorization { users: [{ user: "" }] }                  | a name and a password, or an nkey

@@ -259,7 +259,6 @@ class LinkSettingsTest {
             gateway { name: a, port: 1 }, cluster { nats_routes: true, name: b, port: 2 } | make them equal
             cluster { nats_routes: true, port: 1 }, streaming { ft_group: g } | link the active server with leafnodes
             leaf { port: 1 }, streaming { ns: "nats://x" }                    | nats_server_url names an external one
-            leaf { remotes: [{ url: x }] }, gateway { name: g, port: 1 }      | cannot be a leaf node
             leaf { remotes: [{ url: x }, { url: "nats://u:p@x:7422" }] }      | two remotes have the same account and addresses
             leaf { remotes: [{ url: x, account: NONE }] }                     | there is no account NONE
             leaf { remotes: [{ account: "$G" }] }                             | url: is missing
@@ -267,11 +266,9 @@ class LinkSettingsTest {
             leaf { remotes: ["nats://x"] }                                    | each entry must be a block in { }
             leaf { remotes: [{ url: x, token: t }] }                          | put the login into the URL
             leaf { port: 1, authorization { token: t } }                      | so that leaf nodes log in like clients
-            leaf { remotes: [{ url: x, hub: true }] }                         | hub: is not supported
-            leaf { remotes: [{ url: x, proxy { url: p } }] }                  | proxy: is not supported
+            leaf { remotes: [{ url: x, proxy { url: p } }] }                  | proxy: url must be like
             leaf { remotes: [{ url: x, nkey: SUBAD }] }                       | is not the seed of a user
             leaf { remotes: [{ url: x, deny_imports: "a..b" }] }              | has an invalid subject
-            leaf { port: 1, isolate: true }                                   | cannot be isolated
             leaf { port: 1, min_version: "2.7.4" }                            | from "2.8.0" up
             leaf { port: 1, advertise: "nats://x" }                           | must be "host" or "host:port"
             leaf { port: 1, authorization { user: a, password: b, account: X } } | there is no account X
@@ -281,7 +278,6 @@ class LinkSettingsTest {
             gateway { name: g, port: 1, gateways: [{ name: h, url: "tls://x" }] } | add the block gateway.tls
             cluster { nats_routes: true, port: 1, routes: ["tls://x"] }       | add the block cluster.tls
             gateway { name: g, port: 1, gateways: [{ url: x }] }              | name: is missing
-            gateway { name: g, port: 1, tls { cert_file: c, key_file: k, insecure: true } } | insecure: is not supported
             """)
     void shouldRefuseWhatCannotWork(String text, String error) {
         assertThat(file.problems(text.replace("PEERS", PEERS)))
@@ -339,7 +335,6 @@ class LinkSettingsTest {
                 "leaf { authorization { user: u, password: p }, remotes: [{ url: x }] }",
                 "leaf { remotes: [{ url: x, compression: on }] }",
                 "leaf { remotes: [{ url: x, jetstream_cluster_migrate: true }] }",
-                "gateway { name: g, port: 1, write_timeout: retry }",
                 "cluster { nats_routes: true, port: 1, pool_size: 3 }",
                 "cluster { nats_routes: true, port: 1, accounts: [A] }"
             })

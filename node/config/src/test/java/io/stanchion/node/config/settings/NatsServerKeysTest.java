@@ -57,8 +57,8 @@ class NatsServerKeysTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            authorization { user: a, password: b, proxy_required: true }              | proxy_required: is not supported
-            authorization { users: [{ user: a, password: b, proxy_required: true }] } | proxy_required: is not supported
+            proxies { trusted: [{ key: x }] }                                         | is not a public NKey
+            cluster { routes: [localhost], tls { PAIR, insecure: true } }, jetstream {} | STANCHION_CLUSTER_SECRET
             tls { PAIR, verify: true, ca_certs_match: [a] }                           | ca_certs_match: is not supported
             tls { cert_store: WindowsCurrentUser, cert_match: a }                     | cert_store: is not supported
             tls { PAIR, verify: optional, verify_and_map: true }                      | optional without verify_and_map
@@ -82,6 +82,9 @@ class NatsServerKeysTest {
             cluster { name: c, port: 1, tls { PAIR, verify_and_map: true } }             | there is no user
             authorization { users: [{ user: ann }] }                                     | can log in as ann
             leaf { port: 1, authorization { user: edge } }                               | can log in as edge
+            gateway { name: g, port: 1, tls { PAIR, insecure: true } }                   | an impostor gets its login
+            leaf { remotes: [{ url: x }] }, gateway { name: g, port: 1 }                 | between a hub and the gateways
+            authorization { user: a, password: b, permissions { publish: x } }           | permissions: no effect
             max_payload: 256MB                                                           | lowered from 256MB to 64MB
             max_control_line: 2MB                                                        | lowered from 2MB to 1MB
             """)
@@ -127,5 +130,24 @@ class NatsServerKeysTest {
 
         assertThat(tls.pinnedKeys()).containsExactly(pin);
         assertThat(tls.newEngines().apply("x", 1).getEnabledProtocols()).containsExactly("TLSv1.3");
+    }
+
+    @Test
+    void shouldPrintTheOptionsOfLinksSoThatTheyLoadAgain() throws Exception {
+        NodeConfig config = file.load(expand("""
+                write_timeout: retry, no_header_support: true
+                gateway { name: g, port: 1, write_timeout: default, tls { PAIR, insecure: true } }
+                leaf { isolate: true, write_timeout: close, remotes: [{
+                  url: "nats://x", hub: true, request_isolation: true, tls { certs: [{ PAIR }, { cert_file: d, key_file: e }] }
+                  proxy { url: "https://p", timeout: "3s", tls { ca_file: ca } }
+                }] }"""));
+
+        NodeConfig again = file.load(String.join("\n", config.report().effective()));
+
+        assertThat(again.links()).isEqualTo(config.links());
+        assertThat(again.links().tlsFiles()).contains("d", "e", "ca");
+        assertThat(again.gateway().limits().retriesWrites()).isTrue();
+        assertThat(again.links().leaf().timeouts().retriesWrites()).isFalse();
+        assertThat(again.links().superCluster().timeouts().retriesWrites()).isTrue();
     }
 }

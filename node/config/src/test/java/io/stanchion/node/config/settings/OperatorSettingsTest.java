@@ -151,7 +151,7 @@ class OperatorSettingsTest {
             resolver: URL(ftp://localhost/accounts/) | must be MEMORY
             resolver: URL() | must be MEMORY
             resolver_tls { cert_file: a.pem } | must be set together
-            resolver { type: cache, dir: jwt } | type: must be full or memory
+            resolver { type: other, dir: jwt } | type: must be full, cache or memory
             resolver { type: full } | dir: is missing
             resolver { type: full, dir: jwt } | needs a system account
             resolver_preload { A: eyJ } | the JWT of this account has not three parts

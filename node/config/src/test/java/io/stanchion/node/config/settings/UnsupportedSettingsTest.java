@@ -217,12 +217,7 @@ class UnsupportedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "jetstream { tpm { keys_file: x } }",
-                "proxies { trusted: [{ key: x }] }",
-                "leafnodes { remotes: [{ url: \"nats://x\", hub: true }] }"
-            })
+    @ValueSource(strings = {"jetstream { tpm { keys_file: x } }"})
     void shouldRefuseWhatItDoesNotHave(String line) throws Exception {
         assertRefused(ProgramName.STANCHION, "remove it", "-c", write(line).toString());
     }

@@ -5,9 +5,11 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.security.JwtException;
 import io.stanchion.gateway.security.JwtVerifier;
 import io.stanchion.gateway.security.Nkey;
+import io.stanchion.gateway.security.jwt.AccountDeleteRequest;
 import io.stanchion.gateway.security.jwt.AccountJwt;
 import io.stanchion.gateway.security.jwt.JwtAuthenticator;
 import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.node.admin.HumanFormat;
 import io.stanchion.node.config.AccountsConfig;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.thread.Threads;
@@ -31,9 +33,11 @@ import org.slf4j.LoggerFactory;
  * Fetches the JWTs of accounts from an account server: {@code resolver: URL(...)}. An account is fetched at its first login. The account
  * server announces changes in the system account, and all accounts are fetched again regularly, in case this node has missed one. A node
  * passes each JWT that it has fetched to the other nodes, so that clients can fail over while the account server is down. Thread-safe.
+ *
+ * <p>With a resolver of type {@code cache}, the linked servers take the place of the account server.
  */
-final class UrlResolver implements AccountResolver {
-    private static final Logger log = LoggerFactory.getLogger(UrlResolver.class);
+final class FetchingResolver implements AccountResolver {
+    private static final Logger log = LoggerFactory.getLogger(FetchingResolver.class);
 
     /** Between nodes only. An account server would store a JWT that is published to the subject of notifications. */
     private static final Subject FETCHED = Subject.of("$SYS.CLAIMS.FETCHED");
@@ -41,7 +45,9 @@ final class UrlResolver implements AccountResolver {
     private static final Duration LOGIN_WAIT_MAX = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
-    private final AccountServerClient server;
+    private final JwtSource server;
+    private final boolean isCache;
+    private final ClaimReplies replies;
     private final FetchedJwts jwts;
     private final ClaimEndpoints endpoints;
     private final ClaimUpdates updates;
@@ -62,9 +68,14 @@ final class UrlResolver implements AccountResolver {
     private record Download(AccountJwt account, @Nullable AccountJwt before) {}
 
     /** @throws IOException naming the setting, if a TLS file cannot be used */
-    UrlResolver(AccountsConfig config, FetchedJwts jwts, Router system, ClaimReplies replies) throws IOException {
-        this.server =
-                new AccountServerClient(Objects.requireNonNull(config.resolver().server()));
+    FetchingResolver(AccountsConfig config, FetchedJwts jwts, Router system, ClaimReplies replies) throws IOException {
+        Duration lookupTimeout = config.resolver().lookupTimeout();
+        this.isCache = lookupTimeout != null;
+        this.replies = replies;
+        this.server = lookupTimeout != null
+                ? new ClaimLookupClient(system, config.system(), lookupTimeout)
+                : new AccountServerClient(
+                        Objects.requireNonNull(config.resolver().server()));
         this.jwts = jwts;
         this.endpoints = new ClaimEndpoints(system);
         this.updates = new ClaimUpdates(endpoints, replies, this::onNotification);
@@ -80,12 +91,19 @@ final class UrlResolver implements AccountResolver {
     public void start(ScheduledExecutorService timers) {
         jwts.jwtAuthenticator().fetchFrom(fetches);
         updates.serveEachAccount();
+        if (isCache) {
+            endpoints.serve("$SYS.REQ.CLAIMS.UPDATE", (subject, body, reply) -> updates.update("", body, reply));
+            endpoints.serve(
+                    "$SYS.REQ.CLAIMS.LIST",
+                    (subject, body, reply) -> endpoints.reply(reply, replies.keys(jwts.keys())));
+            endpoints.serve("$SYS.REQ.CLAIMS.DELETE", (subject, body, reply) -> delete(body, reply));
+        }
         endpoints.serve(FETCHED.toString(), (subject, token, reply) -> onFetchedByPeer(token));
         FailureLoggingTask.schedule(
                 refreshThread,
                 "refreshing accounts",
                 this::refreshIfDue,
-                0,
+                isCache ? RETRY_INTERVAL.toMillis() : 0, // the links open later
                 Math.min(refreshInterval.toMillis(), RETRY_INTERVAL.toMillis()));
     }
 
@@ -99,7 +117,25 @@ final class UrlResolver implements AccountResolver {
 
     @Override
     public void renewCertificates() throws IOException {
-        server.renewCertificates();
+        if (server instanceof AccountServerClient http) {
+            http.renewCertificates();
+        }
+    }
+
+    /** If the other servers refuse the deletion, the next login fetches the account again. */
+    private void delete(String token, @Nullable Subject reply) {
+        try {
+            AccountDeleteRequest request =
+                    AccountDeleteRequest.decode(token, jwts.jwtAuthenticator().trustedOperators());
+            request.accounts().forEach(key -> jwts.remove(key, request.issuedAt()));
+            endpoints.reply(
+                    reply,
+                    replies.done(
+                            "",
+                            "deleted " + HumanFormat.count(request.accounts().size(), "account")));
+        } catch (JwtException e) {
+            updates.refuse(reply, "", "delete accounts request failed - the JWT " + e.getMessage());
+        }
     }
 
     /** The JWT may revoke users, so it does not wait for the accounts that it imports from. */
@@ -215,7 +251,7 @@ final class UrlResolver implements AccountResolver {
     }
 
     private IOException unusable(String key, JwtException reason) {
-        return new IOException("the JWT at " + server + key + " " + reason.getMessage(), reason);
+        return new IOException("the JWT of " + key + " from " + server + " " + reason.getMessage(), reason);
     }
 
     /** A refresh is repeated soon if the server was down. */
@@ -234,9 +270,9 @@ final class UrlResolver implements AccountResolver {
         } catch (IOException e) {
             if (!isServerDown && !refreshThread.isShutdown()) {
                 log.error(
-                        "{}; accounts are not refreshed, so this node can miss revocations. Start the account server,"
-                                + " or correct resolver and resolver_tls",
-                        e.getMessage());
+                        "{}; accounts are not refreshed, so this node can miss revocations. {}",
+                        e.getMessage(),
+                        server.remedy());
             }
             isServerDown = true;
         }

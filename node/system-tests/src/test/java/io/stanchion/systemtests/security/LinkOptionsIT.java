@@ -1,0 +1,417 @@
+package io.stanchion.systemtests.security;
+
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.security.tls.CertificateSelector;
+import io.stanchion.gateway.security.tls.CertifiedKey;
+import io.stanchion.gateway.security.tls.HostNames;
+import io.stanchion.systemtests.fixture.RawNatsClient;
+import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.Difference;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.ReferenceServer;
+import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.TestOperator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntFunction;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The less common settings of links, with nats-server on the other side. Where a test has a kind, nats-server also plays our part. */
+@InSuite(Suite.LINKS)
+class LinkOptionsIT {
+    private static final String SYSTEM = "accounts { SYS {} }, system_account: SYS\n";
+
+    private final int port = LoopbackPorts.free(4);
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+
+    @TempDir
+    private Path directory;
+
+    private enum Kind {
+        REFERENCE,
+        OURS
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        while (!started.isEmpty()) {
+            started.pop().close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldBeALeafNodeAndHaveGateways(Kind kind) throws Exception {
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
+        RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port + 2, ""));
+        RawNatsClient near = start(kind, SYSTEM + remote(port, "") + gateway("near", port + 2, "far", port + 1, ""));
+
+        assertLinked(near, hub);
+        assertLinked(near, far);
+        assertHidden(far, near, hub);
+        assertHidden(hub, near, far);
+
+        var behindGateway = far.subscribe("both");
+        var local = near.subscribe("both");
+        awaitPath(near, far);
+        awaitPath(hub, near);
+        hub.publishText("both", null, "");
+        RawNatsClient.take(local, "the message of the hub");
+        awaitPath(hub, near);
+        awaitPath(near, far);
+        assertThat(behindGateway).as("%s", Difference.HUB_AND_GATEWAYS).hasSize(kind == Kind.OURS ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REFERENCE, isolate: true, REFERENCE, ''",
+        "OURS, isolate: true, REFERENCE, ''",
+        "OURS, '', REFERENCE, request_isolation: true",
+        "REFERENCE, '', OURS, request_isolation: true"
+    })
+    void shouldHideOtherLeafNodesFromAnIsolatedOne(Kind hubKind, String ofHub, Kind spokeKind, String ofSpoke)
+            throws Exception {
+        RawNatsClient hub = start(hubKind, leafPort(port, ofHub));
+        RawNatsClient isolated = start(spokeKind, remote(port, ofSpoke));
+        RawNatsClient other = start(Kind.REFERENCE, remote(port, ""));
+
+        assertHidden(other, hub, isolated);
+        assertLinked(hub, isolated);
+        if (ofHub.isEmpty()) {
+            awaitPath(other, isolated);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldHideItsLeafNodesFromAnIsolatedRemote(Kind kind) throws Exception {
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
+        RawNatsClient middle = start(kind, leafPort(port + 1, "remotes: [" + entry(port, "isolate: true") + "]"));
+        RawNatsClient spoke = start(Kind.REFERENCE, remote(port + 1, ""));
+
+        assertHidden(spoke, middle, hub);
+        awaitPath(spoke, hub);
+    }
+
+    @Test
+    void shouldServeTheSpokesThatOneNodeDialsOnAllNodes() throws Exception {
+        RawNatsClient first = start(Kind.REFERENCE, leafPort(port, ""));
+        RawNatsClient second = start(Kind.REFERENCE, leafPort(port + 1, ""));
+        TestCluster hub = cluster(3, node -> "jetstream {}\n" + (node < 2 ? remote(port + node, "hub: true") : ""));
+        RawNatsClient client = connect(hub.nodes().get(2));
+
+        assertLinked(first, second);
+        assertLinked(first, client);
+        assertStoredOnce(first, client);
+        assertThat(hub.nodes().get(0).page("/leafz").at("/leafs/0/is_spoke").asText())
+                .isEqualTo("false");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldBeTheSpokeOfAHubThatDialsEachNode(Kind kind) throws Exception {
+        String asHub = "hub: true, ignore_discovered_servers: " + (kind == Kind.REFERENCE);
+        TestCluster spoke = cluster(3, node -> "jetstream {}\n" + leafPort(port + node, ""));
+        RawNatsClient hub = start(
+                kind,
+                "leafnodes { remotes: %s }"
+                        .formatted(List.of(entry(port, asHub), entry(port + 1, asHub), entry(port + 2, asHub))));
+
+        for (TestNode node : spoke.nodes()) {
+            assertLinked(hub, connect(node));
+            assertThat(node.page("/leafz").at("/leafs/0/is_spoke").asBoolean()).isTrue();
+        }
+        assertLinked(connect(spoke.nodes().get(0)), connect(spoke.nodes().get(1)));
+        assertStoredOnce(hub, connect(spoke.nodes().get(0)));
+    }
+
+    /** Only the proxy knows the host, whose name Java cannot verify. */
+    @ParameterizedTest
+    @CsvSource({"http, nats", "https, tls", "http, wss"})
+    void shouldDialThroughAnHttpProxy(String proxyScheme, String scheme) throws Exception {
+        TestCertificate root = TestCertificate.authority("CN=root").selfSigned();
+        TestCertificate ofProxy =
+                TestCertificate.of("CN=proxy").forHost("localhost").signedBy(root);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                new KeyManager[] {
+                    new CertificateSelector(
+                            List.of(new CertifiedKey(ofProxy.pair().getPrivate(), List.of(ofProxy.certificate()))))
+                },
+                null,
+                null);
+        boolean isSecure = proxyScheme.equals("https");
+        ConnectProxy proxy = closing(
+                new ConnectProxy(isSecure ? context.getServerSocketFactory() : ServerSocketFactory.getDefault()));
+        String tls =
+                tls(root, pair(TestCertificate.of("CN=hub").forHost("nats_hub").signedBy(root)));
+        RawNatsClient hub = start(
+                Kind.REFERENCE,
+                leafPort(port, scheme.equals("tls") ? tls : "")
+                        + "websocket { listen: '127.0.0.1:%d', %s }".formatted(port + 1, tls));
+
+        RawNatsClient spoke = start(
+                Kind.OURS,
+                "leafnodes { remotes: [{ url: '%s://nats_hub:%d', proxy { url: '%s://localhost:%d', username: u, password: p, %s }, %s }] }"
+                        .formatted(
+                                scheme,
+                                scheme.equals("wss") ? port + 1 : port,
+                                proxyScheme,
+                                proxy.port(),
+                                isSecure ? tls(root, "") : "",
+                                scheme.equals("nats") ? "" : tls(root, "")));
+
+        assertLinked(hub, spoke);
+    }
+
+    @Test
+    void shouldVerifyAHostNameWithAnUnderscore() throws Exception {
+        X509Certificate[] chain = {
+            TestCertificate.of("CN=hub").forHost("nats_hub").selfSigned().certificate()
+        };
+
+        HostNames.verify(chain, "NATS_hub");
+        assertThatThrownBy(() -> HostNames.verify(chain, "nats_other")).hasMessageContaining("nats_other");
+    }
+
+    @Test
+    void shouldPresentTheCertificateOfTheAuthorityThatTheHubNames() throws Exception {
+        TestCertificate root = TestCertificate.authority("CN=root").selfSigned();
+        String valid = pair(TestCertificate.of("CN=valid").signedBy(root));
+        String foreign = pair(TestCertificate.of("CN=foreign").selfSigned());
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, tls(root, valid + ", verify: true")));
+
+        assertLinked(
+                hub,
+                start(
+                        Kind.OURS,
+                        remote(port, tls(root, "insecure: true, certs: [{%s}, {%s}]".formatted(foreign, valid)))));
+    }
+
+    /** No certificate names a host, so each side needs {@code insecure} to dial. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAcceptOnlyAGatewayWhoseVerifiedCertificateNamesTheUser(boolean isImpostorSigned) throws Exception {
+        TestCertificate root = TestCertificate.authority("CN=root").selfSigned();
+        String mapped = "authorization { user: 'CN=gateway' }, "
+                + tls(
+                        root,
+                        "insecure: true, verify_and_map: true, "
+                                + pair(TestCertificate.of("CN=gateway").signedBy(root)));
+        TestCertificate wrong = isImpostorSigned
+                ? TestCertificate.of("CN=other").signedBy(root)
+                : TestCertificate.of("CN=gateway")
+                        .signedBy(TestCertificate.authority("CN=root").selfSigned());
+        TestNode near = cluster(1, node -> gateway("near", port, "far", port + 1, mapped))
+                .nodes()
+                .get(0);
+        RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port, mapped));
+        ReferenceServer impostor =
+                reference(gateway("impostor", port + 2, "near", port, tls(root, "insecure: true, " + pair(wrong))));
+
+        assertLinked(connect(near), far);
+        impostor.awaitLog("Gateway connection closed");
+        assertThat(near.page("/gatewayz").toString()).contains("far").doesNotContain("impostor");
+    }
+
+    @Test
+    void shouldDialAnInsecureRoute() throws Exception {
+        TestCertificate root = TestCertificate.authority("CN=root").selfSigned();
+        String block = "cluster { name: c, listen: '127.0.0.1:%d', "
+                + tls(
+                        root,
+                        "insecure: true, " + pair(TestCertificate.of("CN=route").signedBy(root))) + ", %s }";
+
+        assertLinked(
+                start(Kind.REFERENCE, block.formatted(port, "")),
+                start(
+                        Kind.OURS,
+                        block.formatted(port + 1, "nats_routes: true, routes: ['nats://127.0.0.1:" + port + "']")));
+    }
+
+    @Test
+    void shouldCacheAnAccountOfTheHubUntilItIsDeleted() throws Exception {
+        TestOperator system = new TestOperator();
+        TestOperator shop = system.withNewAccount();
+        String common = TestCluster.LONG_LOGIN_TIMEOUT
+                + "operator: %s, system_account: %s\n".formatted(system.operatorJwt(""), system.accountId());
+        ReferenceServer hub = reference(common
+                + leafPort(port, "")
+                + "resolver { type: full, allow_delete: true, dir: '%s' }, resolver_preload { %s: %s, %s: %s }"
+                        .formatted(
+                                directory.resolve("full"),
+                                system.accountId(),
+                                system.accountJwt(),
+                                shop.accountId(),
+                                shop.accountJwt()));
+        String settings = common
+                + "resolver { type: cache, dir: '%s' }\n".formatted(directory.resolve("cache"))
+                + remote(
+                        port,
+                        "account: %s, credentials: %s"
+                                .formatted(system.accountId(), file(new String(system.credentials(), UTF_8))));
+        int spoke = cluster(1, node -> settings).nodes().get(0).clientPort();
+
+        Connection client =
+                await().ignoreException(IOException.class).until(() -> logIn(spoke, shop), Objects::nonNull);
+        assertThat(directory.resolve("cache/" + shop.accountId() + ".jwt")).exists();
+        logIn(hub.port(), system)
+                .request(
+                        "$SYS.REQ.CLAIMS.DELETE",
+                        system.deletion(Instant.now().getEpochSecond(), shop.accountId())
+                                .getBytes(UTF_8),
+                        TIMEOUT);
+
+        await().until(() -> client.getStatus() != Connection.Status.CONNECTED);
+        assertThatThrownBy(() -> logIn(spoke, shop)).isInstanceOf(IOException.class);
+    }
+
+    private Connection logIn(int clientPort, TestOperator account) throws Exception {
+        return closing(Nats.connect(new Options.Builder()
+                .server("nats://127.0.0.1:" + clientPort)
+                .connectionTimeout(TIMEOUT)
+                .noReconnect()
+                .authHandler(Nats.staticCredentials(account.credentials()))
+                .build()));
+    }
+
+    /** A duplicate would arrive in place of one of the next messages. */
+    private static void assertLinked(RawNatsClient one, RawNatsClient other) throws IOException {
+        for (RawNatsClient from : List.of(one, other)) {
+            RawNatsClient to = from.equals(one) ? other : one;
+            String subject = Nuid.next();
+            var received = to.subscribe(subject);
+            to.answer(subject);
+            awaitPath(from, to);
+            awaitPath(to, from);
+            for (int i = 0; i < 20; i++) {
+                assertThat(request(from, subject, "m" + i).headerBytes()).isZero();
+                assertThat(RawNatsClient.take(received, "a message").payload().toStringUtf8())
+                        .isEqualTo("m" + i);
+            }
+        }
+    }
+
+    private static void assertHidden(RawNatsClient subscriber, RawNatsClient middle, RawNatsClient publisher)
+            throws IOException {
+        String subject = Nuid.next();
+        subscriber.answer(subject);
+        subscriber.send("SUB " + subject + " workers 999");
+        awaitPath(middle, subscriber);
+        awaitPath(publisher, middle);
+        assertThat(request(publisher, subject, "").payload().toStringUtf8()).contains("503");
+    }
+
+    private static void assertStoredOnce(RawNatsClient publisher, RawNatsClient admin) throws IOException {
+        request(admin, "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.*\"]}");
+        var acks = publisher.subscribe("acks");
+        await().until(() -> {
+            publisher.publishText("s.probe", "acks", "");
+            return acks.stream().anyMatch(ack -> ack.headerBytes() == 0);
+        });
+        for (int i = 0; i < 10; i++) {
+            request(publisher, "s.once", "");
+        }
+        assertThat(request(admin, "$JS.API.STREAM.INFO.S", "{\"subjects_filter\":\"s.once\"}")
+                        .payload()
+                        .toStringUtf8())
+                .contains("\"s.once\":10");
+    }
+
+    private static RawNatsClient.RawMessage request(RawNatsClient client, String subject, String body)
+            throws IOException {
+        String inbox = "_INBOX." + Nuid.next();
+        var replies = client.subscribe(inbox);
+        client.publishText(subject, inbox, body);
+        return RawNatsClient.take(replies, "a reply");
+    }
+
+    /** Afterwards, the sender's server also knows the earlier subscriptions of the receiver. */
+    private static void awaitPath(RawNatsClient from, RawNatsClient to) throws IOException {
+        String subject = Nuid.next();
+        var received = to.subscribe(subject);
+        await().until(() -> {
+            from.publishText(subject, null, "");
+            return !received.isEmpty();
+        });
+    }
+
+    private RawNatsClient start(Kind kind, String settings) throws Exception {
+        return kind == Kind.OURS
+                ? connect(cluster(1, node -> settings).nodes().get(0))
+                : closing(RawNatsClient.connect(reference(settings).port()));
+    }
+
+    private ReferenceServer reference(String settings) throws Exception {
+        return closing(ReferenceServer.start(ReferenceServer.Version.LATEST, "server-" + started.size(), settings));
+    }
+
+    private TestCluster cluster(int size, IntFunction<String> settings) throws IOException {
+        return closing(TestCluster.startWith(node -> settings.apply(node) + "\n", size, List.of("serve_links: false")));
+    }
+
+    private RawNatsClient connect(TestNode node) throws IOException {
+        return closing(RawNatsClient.connect(node.clientPort()));
+    }
+
+    private <T extends AutoCloseable> T closing(T resource) {
+        started.push(resource);
+        return resource;
+    }
+
+    private static String leafPort(int own, String more) {
+        return "leafnodes { listen: '127.0.0.1:%d', %s }\n".formatted(own, more);
+    }
+
+    private static String remote(int other, String more) {
+        return "leafnodes { remotes: [" + entry(other, more) + "] }\n";
+    }
+
+    private static String entry(int other, String more) {
+        return "{ url: 'nats://127.0.0.1:%d', %s }".formatted(other, more);
+    }
+
+    private static String gateway(String name, int own, String otherName, int other, String more) {
+        return "gateway { name: %s, listen: '127.0.0.1:%d', gateways: [%s], %s }\n"
+                .formatted(name, own, entry(other, "name: " + otherName), more);
+    }
+
+    private String tls(TestCertificate authority, String more) throws IOException {
+        return "tls { timeout: 30, ca_file: %s, %s }".formatted(file(authority.pem()), more);
+    }
+
+    private String pair(TestCertificate own) throws IOException {
+        return "cert_file: %s, key_file: %s".formatted(file(own.pem()), file(own.keyPem()));
+    }
+
+    private String file(String content) throws IOException {
+        return "'" + Files.writeString(Files.createTempFile(directory, "key", ""), content) + "'";
+    }
+}
