@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.budget;
 
 import io.stanchion.proto.command.Refusal;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,11 @@ public final class MemoryBudget {
     /** Like {@link #refusal}, for pending messages. */
     public @Nullable Refusal pendingRefusal(BudgetOwner owner, long bytes) {
         return pending.refusal(owner, bytes, pendingMaxBytes());
+    }
+
+    /** Whether all sessions, channels and streams belong to these accounts. */
+    public boolean hasOnlyAccounts(List<String> names) {
+        return objects.hasOnlyAccounts(names);
     }
 
     /** All charges together. */

@@ -77,6 +77,11 @@ final class MemoryShares {
         return bytes;
     }
 
+    boolean hasOnlyAccounts(List<String> names) {
+        return accounts.entrySet().stream()
+                .allMatch(each -> each.getValue().bytes == 0 || names.contains(each.getKey()));
+    }
+
     long bytesOf(BudgetOwner owner) {
         UserUsage usage = users.get(owner);
         return usage == null ? 0 : usage.held;

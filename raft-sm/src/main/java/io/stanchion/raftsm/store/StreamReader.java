@@ -2,6 +2,7 @@ package io.stanchion.raftsm.store;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.InternalStreams;
+import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.Wildcards;
@@ -164,6 +165,12 @@ public final class StreamReader {
 
     public AccountUsage usage(String account) {
         return locked(() -> state.streams().usage(account));
+    }
+
+    /** Whether no other account has a stream, a channel or a session. */
+    public boolean isOnlyAccount(String account, String homeAccount) {
+        List<String> names = account.equals(homeAccount) ? List.of(account, QualifiedName.HOME) : List.of(account);
+        return locked(() -> state.budget().hasOnlyAccounts(names));
     }
 
     public @Nullable StreamInfo info(String account, String name) {

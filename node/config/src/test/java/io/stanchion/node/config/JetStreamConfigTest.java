@@ -141,11 +141,11 @@ class JetStreamConfigTest {
         assertThat(file.problems(text)).anyMatch(problem -> problem.contains(reason));
     }
 
-    @Test
-    void shouldAllowStepDownsOnlyIfAskedTo() throws Exception {
-        assertThat(file.load("jetstream {}").jetStream().allowsStepDown()).isFalse();
-        assertThat(file.load("jetstream { allow_step_down: true }").jetStream().allowsStepDown())
-                .isTrue();
+    @ParameterizedTest
+    @CsvSource({"'', ONLY_ACCOUNT", "allow_step_down: true, ANY_ACCOUNT", "allow_step_down: false, NO_ACCOUNT"})
+    void shouldReadWhoMayAskForAStepDown(String setting, JetStreamConfig.StepDown expected) throws Exception {
+        assertThat(file.load("jetstream { " + setting + " }").jetStream().stepDown())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest

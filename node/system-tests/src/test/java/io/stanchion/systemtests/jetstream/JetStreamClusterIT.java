@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamServer;
+import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.systemtests.fixture.LinkedCluster;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
@@ -77,6 +78,31 @@ class JetStreamClusterIT {
                 () -> clients.get(0).api("STREAM.LEADER.STEPDOWN.S").has("'success':true"));
         JetStreamClient.eventually(() ->
                 assertThat(clients.get(0).streamInfo().text("/cluster/leader")).isNotEqualTo(leader));
+    }
+
+    @Test
+    void shouldStepDownRepeatedlyUntilAnotherAccountHasAStream() throws Exception {
+        TestCluster cluster = closing(TestCluster.startWith(TestCluster.LONG_LOGIN_TIMEOUT + """
+                jetstream {}
+                no_auth_user: a
+                accounts {
+                  A { jetstream: enabled, users: [{user: a, password: p}], imports: [{service: {account: B, subject: "$JS.API.>"}, to: "b.>"}] }
+                  B { jetstream: enabled, exports: [{service: "$JS.API.>"}] }
+                }
+                """, 3));
+        JetStreamClient js = connect(cluster, cluster.awaitFollower().clientPort());
+        js.createStream();
+        js.createConsumer();
+        for (String request : List.of("STREAM.LEADER.STEPDOWN.S", "CONSUMER.LEADER.STEPDOWN.S.C")) {
+            String leader = js.streamInfo().text("/cluster/leader");
+            js.api(request).has("'success':true");
+            JetStreamClient.eventually(
+                    () -> assertThat(js.streamInfo().text("/cluster/leader")).isNotIn(leader, ""));
+            js.store("s.a");
+        }
+
+        js.publish("b.STREAM.CREATE.T", JsonReply.quoted("{'name':'T'}")).succeeds();
+        js.api("STREAM.LEADER.STEPDOWN.S").fails(400, 10003);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.PublishBatchLimits;
 import io.stanchion.gateway.security.User;
 import io.stanchion.node.config.JetStreamConfig;
+import io.stanchion.node.config.JetStreamConfig.StepDown;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.ReloadScope;
 import io.stanchion.node.config.settings.Setting.Section;
@@ -68,8 +69,8 @@ final class JetStreamBlock {
             ReloadScope.LEADER,
             "allow_step_down",
             ValueTypes.BOOL,
-            false,
-            "step-down requests of clients move the leader of the whole cluster");
+            null,
+            "step-down requests of clients move the leader of the whole cluster; by default only if one account has data");
     static final Setting<Boolean> STRICT_PERMISSIONS = Setting.of(
             Section.JETSTREAM,
             ReloadScope.CLIENTS,
@@ -353,7 +354,7 @@ final class JetStreamBlock {
         if (!isOn(values)) {
             return new JetStreamConfig(
                     JetStreamSettings.getDefaultInstance(),
-                    false,
+                    StepDown.NO_ACCOUNT,
                     PublishBatchLimits.DEFAULTS,
                     false,
                     defaultDomains,
@@ -383,13 +384,20 @@ final class JetStreamBlock {
                 values.get(BATCH_TIMEOUT).toMillis());
         return new JetStreamConfig(
                 settings.build(),
-                values.get(ALLOW_STEP_DOWN),
+                stepDown(values),
                 batches,
                 values.get(STRICT_PERMISSIONS),
                 defaultDomains,
                 values.get(NATS_SERVER_STORE),
                 values.get(IS_STORE_IMPLICIT),
                 values.get(DEAD_LETTERS));
+    }
+
+    private static StepDown stepDown(SettingValues values) {
+        if (!values.isSet(ALLOW_STEP_DOWN)) {
+            return StepDown.ONLY_ACCOUNT;
+        }
+        return values.get(ALLOW_STEP_DOWN) ? StepDown.ANY_ACCOUNT : StepDown.NO_ACCOUNT;
     }
 
     private static long replicatedSize(long configured) {

@@ -21,7 +21,7 @@ final class ConfiguredJetStream {
 
     private final Consumer<String> onJwtChanged;
     private volatile JetStreamSettings settings;
-    private volatile boolean allowsStepDown;
+    private volatile JetStreamConfig.StepDown stepDown;
     private volatile boolean hasStrictPermissions;
 
     /** Null unless the node is in operator mode. */
@@ -30,7 +30,7 @@ final class ConfiguredJetStream {
     /** @param onJwtChanged receives the key of an account, on any thread */
     ConfiguredJetStream(JetStreamConfig config, Consumer<String> onJwtChanged) {
         this.settings = config.settings();
-        this.allowsStepDown = config.allowsStepDown();
+        this.stepDown = config.stepDown();
         this.hasStrictPermissions = config.hasStrictPermissions();
         this.onJwtChanged = onJwtChanged;
     }
@@ -45,7 +45,7 @@ final class ConfiguredJetStream {
                                 + " if their creators may not read the origins");
             }
             settings = changed.settings().toBuilder().setDomain(domain()).build();
-            allowsStepDown = changed.allowsStepDown();
+            stepDown = changed.stepDown();
             hasStrictPermissions = changed.hasStrictPermissions();
         }
     }
@@ -59,12 +59,16 @@ final class ConfiguredJetStream {
         jwts = changed;
     }
 
-    boolean allowsStepDown() {
-        return allowsStepDown;
+    JetStreamConfig.StepDown stepDown() {
+        return stepDown;
     }
 
     boolean hasStrictPermissions() {
         return hasStrictPermissions;
+    }
+
+    String homeAccount() {
+        return settings.getHomeAccount();
     }
 
     String domain() {

@@ -2,6 +2,7 @@ package io.stanchion.node.server.jetstream;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.node.calls.LeaderRequestHandler;
+import io.stanchion.node.config.JetStreamConfig.StepDown;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.storage.CorruptDataException;
 import io.stanchion.proto.JetStreamError;
@@ -42,6 +43,9 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
 
     /** All streams and channels share the leader, and each transfer pauses their publishers. */
     private static final long STEP_DOWN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Between the step-downs of an account that is alone. The waiting requests are stored in this time, also the first one of another account. */
+    private static final long TERM_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final StanchionStateMachine machine;
     private final LeaderTermLifecycle leadership;
@@ -153,7 +157,7 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
             case STREAM_INFO -> streamInfo(reader, account, query.getStream(), query.getStreamInfo());
             case STREAMS -> streams(reader, account, query.getStreams());
             case MESSAGE -> message(reader, account, query.getStream(), query.getMessage());
-            case STEP_DOWN -> stepDown(query.getStepDown().getPreferred());
+            case STEP_DOWN -> stepDown(account, query.getStepDown().getPreferred());
             default -> failure(JetStreamError.UNAVAILABLE.toProto()); // a query of a later version
         };
     }
@@ -225,13 +229,20 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
                 : QueryReply.newBuilder().setMessage(found).build();
     }
 
-    private QueryReply stepDown(String preferred) {
-        if (group.nodeCount() > 1 && !configured.allowsStepDown()) {
-            return failure(
-                    JetStreamError.NOT_SUPPORTED.with("without the setting jetstream.allow_step_down, a step-down"));
+    private QueryReply stepDown(String account, String preferred) {
+        StepDown rule = configured.stepDown();
+        boolean isShared = !machine.streams().isOnlyAccount(account, configured.homeAccount());
+        ApiError error;
+        if (group.nodeCount() == 1) {
+            error = JetStreamError.CLUSTER_REQUIRED.toProto();
+        } else if (rule == StepDown.NO_ACCOUNT || (rule == StepDown.ONLY_ACCOUNT && isShared)) {
+            error = JetStreamError.NOT_SUPPORTED.with(
+                    "all accounts share the leader; unless jetstream.allow_step_down is true, a step-down");
+        } else if (isShared && System.nanoTime() - leadingSinceNanos < STEP_DOWN_PAUSE_NANOS) {
+            error = JetStreamError.UNAVAILABLE.toProto();
+        } else {
+            error = group.stepDown(preferred, leadingSinceNanos + TERM_NANOS_MIN);
         }
-        boolean isTooSoon = group.nodeCount() > 1 && System.nanoTime() - leadingSinceNanos < STEP_DOWN_PAUSE_NANOS;
-        ApiError error = isTooSoon ? JetStreamError.UNAVAILABLE.toProto() : group.stepDown(preferred);
         return error == null ? QueryReply.getDefaultInstance() : failure(error);
     }
 

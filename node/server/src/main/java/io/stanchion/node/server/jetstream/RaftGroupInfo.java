@@ -1,6 +1,7 @@
 package io.stanchion.node.server.jetstream;
 
 import io.stanchion.gateway.link.NodeMetadata;
+import io.stanchion.node.cluster.RaftAdmin;
 import io.stanchion.node.cluster.TransfereeSelector.Candidate;
 import io.stanchion.node.raft.RaftNode;
 import io.stanchion.proto.GoQuote;
@@ -24,6 +25,9 @@ final class RaftGroupInfo {
 
     /** Under load, a follower always lacks a few entries. */
     private static final long CURRENT_LAG_MAX = 1_000;
+
+    private static final int TRANSFER_ATTEMPTS_MAX = 15;
+    private static final long TRANSFER_RETRY_MILLIS = 100;
 
     private final String clusterName;
     private final JetStreamParts parts;
@@ -101,13 +105,11 @@ final class RaftGroupInfo {
      * Transfers leadership. Blocks for a few seconds at most.
      *
      * @param preferred a server name; empty for any
+     * @param earliestNanos of {@link System#nanoTime}
      * @return null on success
      */
     @Nullable
-    ApiError stepDown(String preferred) {
-        if (nodeCount() == 1) {
-            return JetStreamError.CLUSTER_REQUIRED.toProto();
-        }
+    ApiError stepDown(String preferred, long earliestNanos) {
         Optional<String> transferee = preferred.isEmpty()
                 ? Optional.of("")
                 : raft.members().stream()
@@ -118,11 +120,30 @@ final class RaftGroupInfo {
             return JetStreamError.UNKNOWN_PREFERRED_SERVER.with(GoQuote.quote(preferred));
         }
         try {
-            parts.group().transfer(transferee.get());
+            TimeUnit.NANOSECONDS.sleep(earliestNanos - System.nanoTime());
+            transferWhenReady(transferee.get());
             return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return JetStreamError.UNAVAILABLE.toProto();
         } catch (IOException e) {
             log.info("the leadership transfer that a JetStream client has requested has failed: {}", e.getMessage());
             return JetStreamError.UNAVAILABLE.toProto();
+        }
+    }
+
+    /** A script asks for one step-down after the other, and a new leader must first hear from its followers. */
+    private void transferWhenReady(String nodeId) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                parts.group().transfer(nodeId);
+                return;
+            } catch (RaftAdmin.TooSoonException e) {
+                if (attempt == TRANSFER_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                Thread.sleep(TRANSFER_RETRY_MILLIS);
+            }
         }
     }
 }
