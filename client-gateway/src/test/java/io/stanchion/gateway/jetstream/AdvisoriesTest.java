@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.limit.Limit;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.Advisory;
+import io.stanchion.proto.stream.StreamReply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,40 @@ class AdvisoriesTest {
 
         assertThat(audits.get(0).length()).isLessThan(JetStreamFixture.PAYLOAD_BYTES_MAX);
         assertThat(js.router.limitCounters().count(Limit.AUDIT_SIZE)).isOne();
+    }
+
+    @Test
+    void shouldLeaveAShortAuditOfAUserWhoHasUsedUpItsMemory() {
+        List<String> audits = listen(js.router, "API");
+        js.send(
+                JetStreamFixture.user("ann", ">", ">"),
+                "$JS.API.STREAM.PURGE.S",
+                null,
+                "",
+                "{'filter':'orders'}" + " ".repeat(1_000));
+        for (int bytes = JetStreamFixture.MEMORY_BYTES; bytes > 0; ) {
+            if (!js.resources
+                    .newCharge(ClientMemoryQuota.Owner.of("A", "ann", 0))
+                    .tryResize(bytes)) {
+                bytes /= 2;
+            }
+        }
+        js.applied(StreamReply.newBuilder().setError(JetStreamError.INVALID_CONFIG.with("x".repeat(10_000))));
+
+        assertThat(audits)
+                .singleElement()
+                .asString()
+                .contains("'subject':'$JS.API.STREAM.PURGE.S'")
+                .doesNotContain("orders");
+    }
+
+    @Test
+    void shouldNotAuditARequestThatIsRefusedOnArrival() {
+        List<String> audits = listen(js.router, "API");
+        js.send(JetStreamFixture.ROOT, "$JS.API.INFO", JetStreamFixture.INBOX, "Nats-Required-Api-Level: 99", "");
+
+        assertThat(js.answer()).contains("10185");
+        assertThat(audits).isEmpty();
     }
 
     @Test

@@ -303,4 +303,19 @@ class JetStreamStreamsIT {
         JsonReply.parse(audit.text("/request")).has("'seq':9");
         JsonReply.parse(audit.text("/response")).fails(404, 10037);
     }
+
+    @JetStreamCheck
+    void shouldAnnounceTheDeletionOfAStreamAndOfItsConsumers(JetStreamClient js) throws IOException {
+        js.createStream();
+        js.putConsumer("first").succeeds();
+        js.putConsumer("second").succeeds();
+        List<JetStreamInbox> advisories = new ArrayList<>();
+        for (String event : List.of("STREAM.DELETED.S", "CONSUMER.DELETED.S.first", "CONSUMER.DELETED.S.second")) {
+            advisories.add(js.subscribe("$JS.EVENT.ADVISORY." + event));
+        }
+        js.streamInfo(); // the leader learns of the subscriptions
+        js.api("STREAM.DELETE.S").succeeds();
+
+        advisories.forEach(inbox -> inbox.next().json().has("'stream':'S','action':'delete'"));
+    }
 }

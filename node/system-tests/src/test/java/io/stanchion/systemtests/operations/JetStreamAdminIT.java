@@ -135,8 +135,11 @@ class JetStreamAdminIT extends StreamOperatorTestBase {
         assertThat(Shell.run(follower, "delete-consumer", "S", "C", "--yes").status())
                 .isZero();
         js.assertState("'messages':3,'first_seq':3,'consumer_count':0");
+        JetStreamInbox deletions = js.subscribe("$JS.EVENT.ADVISORY.STREAM.DELETED.S");
+        js.streamInfo(); // the leader learns of the subscription
         assertThat(Shell.run(follower, "delete-stream", "SHOP/S", "--yes").out())
                 .isEqualTo("deleted stream SHOP/S with 3 messages and 0 consumers");
+        deletions.next().json().has("'stream':'S','action':'delete'");
         js.streamInfo().fails(404, 10059);
     }
 
