@@ -4,11 +4,12 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.command.ChunkProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.UploadProto;
+import io.stanchion.proto.stream.PublishProto;
 import java.security.SecureRandom;
 
 /**
- * Builds the commands that put the data of one large message into the log: a command for each chunk, in order, and then the command that stores
- * the message.
+ * Builds the commands that put the data of one large message, or the records of a large atomic batch, into the log: a command for each chunk, in
+ * order, and then the command that stores the message or the batch.
  *
  * @param number identifies the upload in the cluster
  * @param bytes the size of the data
@@ -40,5 +41,11 @@ public record LargeMessageUpload(long number, int bytes) {
     /** For the command that stores the message. */
     public UploadProto toProto() {
         return UploadProto.newBuilder().setNumber(number).setBytes(bytes).build();
+    }
+
+    /** Whether the upload of this command has the records of an atomic batch. */
+    public static boolean isOfBatch(CommandProto command) {
+        PublishProto run = command.getStream().getPublish();
+        return command.hasUpload() && run.getAtomic() && run.getRecords().isEmpty();
     }
 }

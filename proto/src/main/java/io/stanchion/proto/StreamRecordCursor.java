@@ -254,4 +254,9 @@ public final class StreamRecordCursor {
     public int dataBytes() {
         return dataBytes;
     }
+
+    /** Whether the data of the present record is stored in chunks, or must be. */
+    public boolean isLarge() {
+        return dataBytes > LargeMessageReference.INLINE_BYTES_MAX;
+    }
 }

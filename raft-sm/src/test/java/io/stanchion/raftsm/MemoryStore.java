@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.record.ChannelRecord;
 import io.stanchion.proto.stream.StreamRow;
 import io.stanchion.raftsm.model.MachineState;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +171,11 @@ public final class MemoryStore implements RunIndex, IndexStore {
             }
         }
         return bytes;
+    }
+
+    @Override
+    public void readUpload(long dataId, Consumer<ByteString> chunks) {
+        runs(dataId).values().forEach(run -> chunks.accept(RunRecordCursor.first(run.records())));
     }
 
     @Override

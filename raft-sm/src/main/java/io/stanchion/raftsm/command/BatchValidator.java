@@ -2,6 +2,7 @@ package io.stanchion.raftsm.command;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.FieldBounds;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
@@ -94,13 +95,14 @@ public final class BatchValidator {
     }
 
     private static String validateContent(CommandProto command) {
-        String ofUpload = command.hasUpload() ? AppendLarge.check(command) : "";
+        String ofUpload =
+                command.hasUpload() && !LargeMessageUpload.isOfBatch(command) ? AppendLarge.check(command) : "";
         if (!ofUpload.isEmpty()) {
             return ofUpload;
         }
         return switch (command.getCommandCase()) {
             case APPEND -> validate(command.getAppend());
-            case STREAM -> StreamCommandCodec.check(command.getStream());
+            case STREAM -> StreamCommandCodec.check(command);
             case CHUNK -> AppendChunk.check(command.getChunk());
             case ACK -> SequenceRanges.checkPairs(command.getAck().getRangesList());
             case OPEN_SESSION ->

@@ -8,6 +8,7 @@ public sealed interface Command
                 AdvanceSchedules,
                 AppendChunk,
                 AppendLarge,
+                AppendUploadedBatch,
                 CreateStream,
                 UpdateStream,
                 DeleteStream,

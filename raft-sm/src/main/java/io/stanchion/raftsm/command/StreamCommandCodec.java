@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.command;
 
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishProto;
@@ -11,12 +12,13 @@ import io.stanchion.raftsm.model.Streams;
 final class StreamCommandCodec {
     private StreamCommandCodec() {}
 
-    static String check(StreamCommand command) {
+    static String check(CommandProto proto) {
+        StreamCommand command = proto.getStream();
         if (command.getAccount().indexOf('/') >= 0 || command.getName().isEmpty()) {
             return "a stream without a name, or of an invalid account";
         }
         return switch (command.getActionCase()) {
-            case PUBLISH -> check(command.getPublish());
+            case PUBLISH -> LargeMessageUpload.isOfBatch(proto) ? "" : check(command.getPublish());
             case PAUSE_CONSUMER, RESET_CONSUMER, CONVERT_CHANNEL -> "";
             case CREATE -> check(command.getName(), command.getCreate());
             case LOAD -> LoadStream.check(command.getName(), command.getLoad());
@@ -58,7 +60,11 @@ final class StreamCommandCodec {
         return switch (command.getActionCase()) {
             case PUBLISH -> {
                 PublishProto run = command.getPublish();
-                if (run.hasSchedules()) {
+                if (LargeMessageUpload.isOfBatch(proto)) {
+                    yield new AppendUploadedBatch(
+                            proto.getUpload(),
+                            new StreamAppend(account, name, ownerOf(command), run, run.getRecords()));
+                } else if (run.hasSchedules()) {
                     yield CommandCodec.withUpload(
                             proto, new AdvanceSchedules(account, name, run.getSchedules(), run.getRecords()));
                 }

@@ -20,6 +20,7 @@ import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.QualifiedPattern;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.raftsm.model.row.ChunkedData;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.Fingerprint;
@@ -467,6 +468,11 @@ public final class MachineState {
 
     public LargeMessages largeMessages() {
         return changeLog.largeMessages();
+    }
+
+    /** See {@link ChunkedData#read}. */
+    public ByteString readUpload(ChunkedData upload) {
+        return upload.read(runs);
     }
 
     /** An ID for chunks, which the store keeps like the messages of a channel. */

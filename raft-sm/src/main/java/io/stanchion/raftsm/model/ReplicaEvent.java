@@ -23,7 +23,8 @@ public sealed interface ReplicaEvent {
     record CopiesDue(String account, List<Long> streamIds) implements ReplicaEvent {}
 
     /** A stream whose configuration has {@code republish} has stored these messages. */
-    record MessagesToRepublish(String account, StreamConfig config, List<Message> messages) implements ReplicaEvent {
+    record MessagesToRepublish(String account, long streamId, StreamConfig config, List<Message> messages)
+            implements ReplicaEvent {
         /**
          * @param previous the sequence of the message before it with the same subject; 0 if there is none
          * @param run its record with the length; a slice of the log entry

@@ -572,7 +572,7 @@ public sealed class Stream permits ChannelBackedStream {
     }
 
     final void republish(List<MessagesToRepublish.Message> messages) {
-        streams.addEvent(new MessagesToRepublish(account, config, messages));
+        streams.addEvent(new MessagesToRepublish(account, channel.id(), config, messages));
     }
 
     /** Drops all messages at once, and returns the new content. */

@@ -142,7 +142,12 @@ sealed class StreamAppender permits ChannelStreamAppender {
         start = 0;
         forEach(conditions, (index, own) -> {
             grantWork();
-            editor.closeRunIfLarge();
+            // A large message must be a run of its own. Its size ends that run before the next message.
+            if (record.isLarge()) {
+                editor.closeRun();
+            } else {
+                editor.closeRunIfLarge();
+            }
             stream.enforceTotals(editor);
             counterValues.clear();
             replaceBy(batch.sumAt(index));

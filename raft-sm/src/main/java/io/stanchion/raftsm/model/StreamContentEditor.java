@@ -246,7 +246,7 @@ final class StreamContentEditor {
         return row;
     }
 
-    private void closeRun() {
+    void closeRun() {
         OpenRun run = open;
         if (run == null) {
             return;

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.ratis;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Batch;
@@ -29,7 +30,7 @@ public final class LogMessageExtractor {
      * @param index of the log entry
      * @param account of the stream; empty for a channel, whose name includes it
      * @param name of the stream or the channel
-     * @param isComplete false for a large message of which chunks are missing
+     * @param isComplete false for a large message of which chunks are missing, and for the empty message that stands for such an atomic batch
      */
     public record Published(
             long index,
@@ -81,16 +82,24 @@ public final class LogMessageExtractor {
         ByteString run = command.hasStream()
                 ? stream.getPublish().getRecords()
                 : command.getAppend().getRecords();
+        boolean isBatch = LargeMessageUpload.isOfBatch(command);
+        ByteString uploaded = command.hasUpload()
+                ? Objects.requireNonNullElse(uploads.remove(command.getUpload().getNumber()), ByteString.EMPTY)
+                : ByteString.EMPTY;
+        boolean isComplete = uploaded.size() == command.getUpload().getBytes();
+        if (isBatch) {
+            if (!isComplete || StreamRecordCursor.count(uploaded) <= 0) {
+                StreamRecordCursor.Fields unknown = StreamRecordCursor.parse(ByteString.EMPTY);
+                return List.of(new Published(index, timeNanos, true, stream.getAccount(), name, unknown, false));
+            }
+            run = uploaded;
+        }
         List<Published> found = new ArrayList<>();
         RunRecordCursor records = new RunRecordCursor(run);
         while (records.next()) {
             StreamRecordCursor.Fields fields = StreamRecordCursor.parse(run.substring(records.start(), records.end()));
-            boolean isComplete = true;
-            if (command.hasUpload()) {
-                ByteString data = Objects.requireNonNullElse(
-                        uploads.remove(command.getUpload().getNumber()), ByteString.EMPTY);
-                fields = new StreamRecordCursor.Fields(fields.subject(), fields.headers(), data);
-                isComplete = data.size() == command.getUpload().getBytes();
+            if (command.hasUpload() && !isBatch) {
+                fields = new StreamRecordCursor.Fields(fields.subject(), fields.headers(), uploaded);
             }
             found.add(new Published(
                     index, timeNanos, command.hasStream(), stream.getAccount(), name, fields, isComplete));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +206,11 @@ public final class RunStore implements RunIndex, MessageReader {
         long end = recent == null ? channel.last() : recent.first() - 1;
         Run written = writtenSince(channel, channelId, fromSequence, end, timestampNanos);
         return written != null || recent == null ? written : summary(recent);
+    }
+
+    @Override
+    public void readUpload(long dataId, Consumer<ByteString> chunks) {
+        read(dataId, 1, Long.MAX_VALUE, (number, timestampNanos, chunk) -> chunks.accept(chunk));
     }
 
     /** Looks among the next few runs, and then with a binary search. */

@@ -3,9 +3,11 @@ package io.stanchion.raftsm.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.RunRecordCursor;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -17,6 +19,7 @@ import io.stanchion.proto.command.Refusal;
 import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.row.ChunkedData;
@@ -130,6 +133,80 @@ class LargeMessagesTest {
         assertThat(dataIds()).hasSize(1);
     }
 
+    @Test
+    void shouldStoreAnUploadedBatchOnlyAtItsCommitInSpiteOfARestart() throws IOException {
+        apply(StreamCommands.create(StreamCommands.config().setAllowAtomic(true)));
+        List<ByteString> messages = List.of(data(3, 10), FIRST, SECOND, data(4, 300_000), data(5, 1));
+        List<CommandProto> commands = uploadBatch(recordsOf(messages));
+        applyAll(commands.subList(0, 4));
+        restart();
+        applyAll(commands.subList(4, 8));
+        assertThat(storedInStream()).isEmpty();
+
+        apply(commands.subList(8, commands.size()).toArray(CommandProto[]::new));
+        restart();
+
+        assertThat(storedInStream()).isEqualTo(messages);
+        assertThat(dataIds()).hasSize(2);
+        apply(StreamCommands.deleteMessage(2));
+        assertThat(dataIds()).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepNothingOfAnUploadedBatchThatIsIncompleteMalformedOrRefused() throws IOException {
+        apply(StreamCommands.create(StreamCommands.config().setAllowAtomic(true).setMaxMsgSize(FIRST.size())));
+        List<CommandProto> incomplete = uploadBatch(recordsOf(List.of(FIRST)));
+        incomplete.remove(2);
+
+        assertThat(applyAll(incomplete).getRefusal().getCode()).isEqualTo(Refusal.Code.OVERLOADED);
+        assertThat(applyAll(uploadBatch(FIRST)).getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID_COMMAND);
+        assertThat(applyAll(uploadBatch(recordsOf(List.of(FIRST, SECOND))))
+                        .getStream()
+                        .getError())
+                .isEqualTo(JetStreamError.MESSAGE_TOO_LARGE.toProto());
+        restart();
+        assertThat(storedInStream()).isEmpty();
+        assertThat(dataIds()).isEmpty();
+    }
+
+    @Test
+    void shouldDeleteTheChunksOfAMessageThatItsOwnBatchDisplaces() throws IOException {
+        apply(StreamCommands.create(StreamCommands.config().setAllowAtomic(true).setMaxMsgsPerSubject(1)));
+        applyAll(uploadBatch(recordsOf(List.of(FIRST, data(3, 10), SECOND))));
+        restart();
+
+        assertThat(storedInStream()).containsExactly(SECOND);
+        assertThat(dataIds()).hasSize(1);
+    }
+
+    private static ByteString recordsOf(List<ByteString> messages) {
+        return ByteString.copyFrom(messages.stream()
+                .map(data ->
+                        RunRecordCursor.of(StreamRecordCursor.of(StreamCommands.utf8("s.a"), ByteString.EMPTY, data)))
+                .toList());
+    }
+
+    private static List<CommandProto> uploadBatch(ByteString records) {
+        List<CommandProto> commands = upload(1, "", records);
+        CommandProto.Builder commit = commands.remove(commands.size() - 1).toBuilder();
+        commit.getStreamBuilder()
+                .setAccount(StreamCommands.ACCOUNT)
+                .setName(StreamCommands.NAME)
+                .getPublishBuilder()
+                .setAtomic(true);
+        commands.add(commit.build());
+        return commands;
+    }
+
+    private List<ByteString> storedInStream() {
+        long id = store.streams()
+                .find(StreamCommands.ACCOUNT, StreamCommands.NAME)
+                .id();
+        return Runs.read(store.runs(), id, 1, Long.MAX_VALUE).stream()
+                .map(read -> StreamRecordCursor.parse(read.record()).data())
+                .toList();
+    }
+
     private static ByteString data(long seed, int bytes) {
         byte[] data = new byte[bytes];
         new Random(seed).nextBytes(data);
@@ -182,12 +259,12 @@ class LargeMessagesTest {
         return last;
     }
 
-    private ReplyProto apply(CommandProto command) throws IOException {
+    private ReplyProto apply(CommandProto... commands) throws IOException {
         Batch batch = Batch.newBuilder()
                 .setGateway("a")
                 .setIncarnation(1)
                 .setNumber(++index)
-                .addCommands(command)
+                .addAllCommands(List.of(commands))
                 .setTimeNanos(nanos)
                 .build();
         assertThat(BatchApplier.check(batch)).isEmpty();

@@ -93,7 +93,7 @@ final class LogBatch {
         PublishProto atomic = publication.atomicBatch();
         if (atomic != null) {
             openStreamRuns.remove(publication.channel());
-            parts.add(AtomicAppend.of(publication, atomic));
+            parts.add(AtomicAppend.of(publication, atomic, upload));
             return;
         }
         StreamAppendBuilder open = openStreamRuns.get(publication.channel());

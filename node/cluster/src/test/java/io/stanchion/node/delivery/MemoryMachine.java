@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.stanchion.gateway.service.ChannelPublication;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.AppendProto;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
@@ -165,6 +166,11 @@ final class MemoryMachine implements ReplicatedLog, MessageReader, RunIndex {
                 throw new UncheckedIOException("in " + run.records().toString(StandardCharsets.UTF_8), e);
             }
         }
+    }
+
+    @Override
+    public void readUpload(long dataId, Consumer<ByteString> chunks) {
+        runs(dataId).values().forEach(run -> chunks.accept(RunRecordCursor.first(run.records())));
     }
 
     @Override

@@ -12,11 +12,15 @@ import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.RunIndex;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The real machine, and what it was made to do. */
 final class AppliedLog {
     /** Nobody subscribes, so nobody asks where messages lie. */
     private static final RunIndex NO_RUNS = new RunIndex() {
+        @Override
+        public void readUpload(long dataId, Consumer<ByteString> chunks) {}
+
         @Override
         public Run runAt(long channelId, long sequence) {
             return null;

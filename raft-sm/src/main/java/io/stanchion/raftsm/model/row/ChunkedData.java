@@ -1,11 +1,13 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.record.ChunkedDataRecord;
 import io.stanchion.raftsm.budget.BudgetCharge;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -109,6 +111,17 @@ public final class ChunkedData extends StoredRow {
         writtenNanos = nowNanos;
         changeLog.list(new ChangeSet.PutRun(id, chunks, 1, nowNanos, RunRecordCursor.of(chunk)));
         changed();
+    }
+
+    /** Joins the chunks of an upload that has not ended. */
+    public ByteString read(RunIndex store) {
+        ByteBuffer joined = ByteBuffer.allocate(bytes);
+        store.readUpload(id, chunk -> chunk.copyTo(joined));
+        changeLog.readUndrained(id, chunk -> chunk.copyTo(joined));
+        if (joined.hasRemaining()) {
+            throw new IllegalStateException("upload " + upload + " lacks " + joined.remaining() + " bytes");
+        }
+        return UnsafeByteOperations.unsafeWrap(joined.array());
     }
 
     /** Passes on the channel ID and the sequence of each message that has this data. */

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.model.row;
 
+import com.google.protobuf.ByteString;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
@@ -67,6 +69,13 @@ public final class DirtyRows {
 
     void list(ChangeSet.PutRun chunk) {
         chunks.add(chunk);
+    }
+
+    /** Passes on the chunks of this data that the store does not have yet. */
+    void readUndrained(long dataId, Consumer<ByteString> reader) {
+        chunks.stream()
+                .filter(run -> run.channelId() == dataId)
+                .forEach(run -> reader.accept(RunRecordCursor.first(run.records())));
     }
 
     /** Tells the store to drop its copy of the runs of this block. */

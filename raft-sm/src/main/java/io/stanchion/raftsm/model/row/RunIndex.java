@@ -1,9 +1,11 @@
 package io.stanchion.raftsm.model.row;
 
+import com.google.protobuf.ByteString;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata of stored runs that apply may use: position, size and age, never a payload. The answers depend on the
+ * The metadata of stored runs that apply may use: position, size and age, never a stored message. The answers depend on the
  * log only, so they are equal on all replicas.
  */
 public interface RunIndex {
@@ -17,6 +19,9 @@ public interface RunIndex {
      */
     @Nullable
     Run firstRunSince(long channelId, long fromSequence, long timestampNanos);
+
+    /** Passes on the chunks that the store has of an unfinished upload, in order. Nothing trims or offloads them. */
+    void readUpload(long dataId, Consumer<ByteString> chunks);
 
     /**
      * @param first sequence of its first message

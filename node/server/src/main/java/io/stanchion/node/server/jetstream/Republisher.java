@@ -67,7 +67,10 @@ final class Republisher implements AutoCloseable {
         MemoryCharge charge = new MemoryCharge(
                 memory,
                 ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
-        if (!charge.tryResize(bytes)) {
+        // An atomic batch can be larger than this memory. Its records are then read from the store.
+        boolean keepsRecords = charge.tryResize(bytes);
+        if (!keepsRecords
+                && !charge.tryResize((long) OVERHEAD_BYTES * stored.messages().size())) {
             onDropped(stored, stored.messages().size());
             return;
         }
@@ -77,9 +80,12 @@ final class Republisher implements AutoCloseable {
                         message.sequence(),
                         message.timeNanos(),
                         message.previous(),
-                        UnsafeByteOperations.unsafeWrap(message.run().toByteArray())))
+                        keepsRecords
+                                ? UnsafeByteOperations.unsafeWrap(message.run().toByteArray())
+                                : ByteString.EMPTY))
                 .toList();
-        MessagesToRepublish waiting = new MessagesToRepublish(stored.account(), stored.config(), copies);
+        MessagesToRepublish waiting =
+                new MessagesToRepublish(stored.account(), stored.streamId(), stored.config(), copies);
         threads.execute(stored.account(), () -> {
             publish(waiting, service);
             charge.release();
@@ -91,7 +97,10 @@ final class Republisher implements AutoCloseable {
         for (MessagesToRepublish.Message message : stored.messages()) {
             try {
                 republication = republication == null ? service.newRepublication(stored.config()) : republication;
-                if (!tryPublish(message, republication)) {
+                ByteString record = message.run().isEmpty()
+                        ? readRecord(stored.streamId(), message.sequence())
+                        : RunRecordCursor.first(message.run());
+                if (record.isEmpty() || !tryPublish(message, record, republication)) {
                     onDropped(stored, 1);
                 }
             } catch (RuntimeException e) {
@@ -111,8 +120,28 @@ final class Republisher implements AutoCloseable {
         }
     }
 
-    private boolean tryPublish(MessagesToRepublish.Message message, RepublishSender republication) {
-        ByteString record = RunRecordCursor.first(message.run());
+    /** Empty if the message was deleted meanwhile. */
+    private ByteString readRecord(long streamId, long sequence) {
+        List<ByteString> found = new ArrayList<>(1);
+        newReader().read(streamId, sequence, sequence, new MessageReader.ReferenceSink() {
+            @Override
+            public void onMessage(long same, long timestampNanos, ByteString record) {
+                found.add(record);
+            }
+
+            @Override
+            public void onLargeMessage(long same, long timestampNanos, LargeMessageReference record) {
+                found.add(RunRecordCursor.first(record.toRun()));
+            }
+        });
+        return ByteString.copyFrom(found);
+    }
+
+    private MessageReader newReader() {
+        return new WaitingReader(parts.machine().messages(), miss -> miss.await("", this));
+    }
+
+    private boolean tryPublish(MessagesToRepublish.Message message, ByteString record, RepublishSender republication) {
         LargeMessageReference large = LargeMessageReference.tryParse(record);
         StreamRecordCursor.Fields fields = StreamRecordCursor.parse(large == null ? record : large.reply());
         StoredMessage head = StoredMessage.newBuilder()
@@ -129,8 +158,7 @@ final class Republisher implements AutoCloseable {
 
     private @Nullable ByteString dataOf(LargeMessageReference large) {
         List<ByteString> chunks = new ArrayList<>();
-        MessageReader reader = new WaitingReader(parts.machine().messages(), miss -> miss.await("", this));
-        return reader.readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
+        return newReader().readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
     }
 
     private void onDropped(MessagesToRepublish stored, int count) {
