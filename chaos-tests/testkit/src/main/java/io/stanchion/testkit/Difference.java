@@ -269,8 +269,9 @@ public enum Difference {
     STEP_DOWN(
             Area.JETSTREAM,
             "Lets a client make the leader of a stream or consumer step down.",
-            "Answers with the error 10003, unless `allow_step_down` is set.",
-            "The request would move the leader of all accounts."),
+            "[Moves the leader of the cluster](jetstream.md#when-the-leader-changes). If another account has data too, answers with the"
+                    + " error 10003, unless `allow_step_down` is `true`.",
+            "An account must not cause elections for other accounts."),
     CLUSTER_REQUESTS(
             Area.JETSTREAM,
             "Removes peers, moves streams and purges accounts through the API.",
@@ -314,9 +315,10 @@ public enum Difference {
             "The counters are not replicated."),
     RESERVED_SUBJECTS(
             Area.JETSTREAM,
-            "Lets a stream capture inboxes and the requests of an auth callout, and a consumer deliver to `$SYS.>`.",
-            "Keeps [these subjects](jetstream.md#permissions) from all users.",
-            "A stream must not read the replies of other users, or send requests in the name of the server."),
+            "Lets any user's stream capture any subject, and a consumer deliver to `$SYS.>`.",
+            "Needs the permission to subscribe for a stream on inboxes. Keeps [the subjects](jetstream.md#permissions) of NATS Streaming, of an"
+                    + " auth callout and between servers from all users.",
+            "A stream must not give a user passwords or forbidden replies, or send requests in the name of the server."),
 
     SECURE_DELETE(
             Area.STREAMS,
@@ -391,8 +393,8 @@ public enum Difference {
     BATCH_SIZE(
             Area.STREAMS,
             "Limits only the number of messages in an atomic batch.",
-            "Allows 4 000 000 bytes with subjects and headers, and 1 MB for each message. The error for more is 10199.",
-            "An atomic batch is one log entry."),
+            "Also [limits the bytes](jetstream.md#batches): about 15 MB with a heap of 1 to 2 GB (the error 10023), and 64 MB with any heap (10199).",
+            "A batch waits in memory, and all accounts wait while it is stored."),
     BATCH_OWNER(
             Area.STREAMS,
             "Keeps an open batch on the leader of its stream, and limits the batches of all users together.",
@@ -410,11 +412,6 @@ public enum Difference {
                     + " with delete markers.",
             "Refuses them.",
             "They copy nothing, store the text of the function, or cannot be updated."),
-    SCHEDULE_LOCAL_ZONE(
-            Area.STREAMS,
-            "Accepts the time zone `Local` in a schedule.",
-            "Refuses it.",
-            "The zones of the nodes may differ."),
     FAILED_RESTORE(
             Area.STREAMS,
             "Can leave a part of a stream behind when a restore fails.",
@@ -435,17 +432,18 @@ public enum Difference {
     PUBACK_AFTER_STREAM_IMPORT(
             Area.COPIES,
             "Sends the PubAck for a message of an imported stream to any reply subject in the importing account.",
-            "Stores the message, and sends the PubAck only to a subject under `_INBOX.`.",
+            "Sends it to the publisher's account if a further import leads there. Other subscribers get it only under `_INBOX.`.",
             "The publisher must not reach subjects of the importer beyond the import."),
     STORED_DELIVERIES(
             Area.COPIES,
-            "Lets a stream store the heartbeats and statuses of a consumer, and responses to other accounts. Stores a delivery under any original subject.",
-            "Stores none of these. Uses the deliver subject if the original subject could bypass a permission or an export.",
-            "A status is no message. No permission has checked these subjects."),
+            "Lets a stream store all that JetStream sends. Stores a delivery under any original subject.",
+            "Stores no heartbeat or status, no response to another account or to a subject that is denied to the requester, and no delivery to an"
+                    + " inbox that only a wildcard matches. Uses the deliver subject if the original subject could bypass a permission or an export.",
+            "A status is no message. No permission allows these subjects. A stream on `>` would store its own deliveries."),
     REPUBLISH_CHAIN(
             Area.COPIES,
             "Stores a republished or delivered message in another stream after any number of such hops, also in a loop.",
-            "Stores it for at most 8 hops, and logs the drop. Adds the header `Nats-Delivered-To` to a stored delivery to count them.",
+            "Drops it after 8 hops if its headers name one hop twice, and logs the drop. Adds the header `Nats-Delivered-To` to a stored delivery for that.",
             "A loop would fill the log."),
     SOURCE_CYCLES(
             Area.COPIES,
@@ -477,8 +475,8 @@ public enum Difference {
 
     DELIVERY_TO_ABSENT_CLIENT(
             Area.CONSUMERS,
-            "Serves the pull of a client that has left while any wildcard subscription matches its inbox. Pushes through a service import that has no subscriber, and for a second to a client that has left another cluster.",
-            "Keeps the messages for the next client once it knows that the client has left.",
+            "Serves the pull of a client that has left if a wildcard subscription to its inbox begins only later. Pushes through a service import that has no subscriber, and for a second to a client that has left another cluster.",
+            "Keeps the messages for the next client once it has found no subscriber. A wildcard subscription that exists before that keeps a pull open, as in nats-server.",
             "Such a delivery waits for `ack_wait`, and counts for `max_deliver`."),
     ACKS_THROUGH_WILDCARD_IMPORT(
             Area.CONSUMERS,

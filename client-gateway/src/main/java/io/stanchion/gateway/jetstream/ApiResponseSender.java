@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ReplySender;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Sends responses and status messages. Thread-safe. */
@@ -29,9 +30,17 @@ final class ApiResponseSender {
         this.replies = new ReplySender(router, timers, System::nanoTime);
     }
 
-    /** Sends a small response. It is kept for a while if its client is reconnecting. */
+    /** Sends a small response. It is kept for a while if its client is in this account, and is reconnecting. */
     void send(ReplyAddress to, byte[] payload) {
-        replies.send(to.subject(), to.recipient(), payload);
+        if (to.otherAccount() == null) {
+            replies.send(to.subject(), to.recipient(), payload);
+        } else {
+            routerOf(to).publishOrQueue(to.message(0, Unpooled.wrappedBuffer(payload)));
+        }
+    }
+
+    private Router routerOf(ReplyAddress to) {
+        return Objects.requireNonNullElse(to.otherAccount(), router);
     }
 
     /** Sends a response of any size, and releases its charge when the connection of the client has taken over. */
@@ -46,7 +55,7 @@ final class ApiResponseSender {
 
     /** Sends a header block and a payload. The charge of a large message is released when all subscribers have read it. */
     void sendMessage(ReplyAddress to, int headerBytes, ByteString content, MemoryCharge charge) {
-        withBuffer(content, charge, buffer -> router.publish(to.message(headerBytes, buffer)));
+        withBuffer(content, charge, buffer -> routerOf(to).publish(to.message(headerBytes, buffer)));
     }
 
     /** Passes on the content as the buffer of a message, which is valid during that call. The charge is released as in {@link #sendMessage}. */
@@ -79,7 +88,7 @@ final class ApiResponseSender {
     }
 
     private void sendHeaders(ReplyAddress to, byte[] block) {
-        router.publish(to.message(block.length, Unpooled.wrappedBuffer(block)));
+        routerOf(to).publish(to.message(block.length, Unpooled.wrappedBuffer(block)));
     }
 
     /** Whether no response is waiting for a reconnecting client. */

@@ -4,7 +4,10 @@ import static io.stanchion.gateway.jetstream.ApiException.refuseIf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.gateway.wire.ApiLevel;
 import io.stanchion.proto.HeaderBlock;
@@ -16,14 +19,20 @@ import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
+import io.stanchion.proto.stream.StreamCommand;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Stages the atomic batches of one account in memory, and passes each to the log as one command when its client commits it. Thread-safe. */
+/** Stages the atomic batches of one account in memory, and passes each to the log when its client commits it. Thread-safe. */
 final class AtomicBatches {
     private static final int OPEN_PER_STREAM_DEFAULT = 50;
     private static final int OPEN_DEFAULT = 1_000;
+
+    /** Apply stores a batch in one step. This is a little below the limit of an upload, because an end marker adds a header. */
+    private static final int BYTES_MAX = 64_000_000;
 
     /** The heap that a staged message takes besides its bytes. */
     private static final int MESSAGE_HEAP_BYTES = 256;
@@ -72,7 +81,9 @@ final class AtomicBatches {
         private List<ByteString> records = new ArrayList<>();
         private final PublishProto.Builder run = PublishProto.newBuilder().setAtomic(true);
         private int bytes;
+        private int conditionsBytes;
         private int count;
+        private boolean hasLargeMessage;
 
         /** Of the first message that could not be staged. The commit gets it, because clients ask for no reply to most messages. */
         private @Nullable ApiError error;
@@ -124,7 +135,7 @@ final class AtomicBatches {
             adviseOf(batch.key, error);
             throw new ApiException(error);
         } else if (headers.commit != null) {
-            new Commit(batch, message, ackTo, runOf(batch, headers)).submit();
+            new Commit(batch, message, ackTo, recordsOf(batch, headers)).submit();
         } else if (ackTo != null) {
             stream.context().responses().send(ackTo, EMPTY);
         }
@@ -166,11 +177,6 @@ final class AtomicBatches {
         refuseIf(headers.sequence != batch.count + 1L || headers.messages() == 0, JetStreamError.ATOMIC_INCOMPLETE);
         checkCount(headers);
         int dataBytes = message.content().readableBytes() - message.headerBytes();
-        refuseIf(
-                dataBytes > LargeMessageReference.INLINE_BYTES_MAX,
-                JetStreamError.ATOMIC_TOO_LARGE,
-                "a message has more than " + LargeMessageReference.INLINE_BYTES_MAX
-                        + " bytes; publish it without a batch");
         if (!headers.isEndMarker()) {
             batch.count++;
             stageUnlessFailed(batch, message, dataBytes);
@@ -198,8 +204,8 @@ final class AtomicBatches {
 
     private void stage(Staged batch, Message message, int dataBytes) throws ApiException {
         StreamPublishHandler stream = batch.key.stream();
-        byte[] record = PendingStreamPublication.recordOf(message, stream.transform(message.subject()), dataBytes);
-        int bytes = FRAMING_BYTES + record.length;
+        Subject subject = stream.transform(message.subject());
+        int bytes = FRAMING_BYTES + StreamRecordCursor.length(subject.length(), message.headerBytes(), dataBytes);
         PublishConditions.Builder conditions = stream.check(message);
         if (conditions != null) {
             refuseIf(
@@ -208,26 +214,34 @@ final class AtomicBatches {
                     "Nats-Expected-Last-Msg-Id");
             PublishConditions built = conditions.setIndex(batch.records.size()).build();
             bytes += built.getSerializedSize();
+            batch.conditionsBytes += FRAMING_BYTES + built.getSerializedSize();
             batch.run.addConditions(built);
         }
         batch.bytes += bytes;
+        batch.hasLargeMessage |= dataBytes > LargeMessageReference.INLINE_BYTES_MAX;
         refuseIf(
-                batch.bytes > StreamPublication.ATOMIC_BYTES_MAX,
+                batch.bytes > BYTES_MAX,
                 JetStreamError.ATOMIC_TOO_LARGE,
-                "more than " + StreamPublication.ATOMIC_BYTES_MAX + " bytes; send smaller batches");
+                "more than " + BYTES_MAX + " bytes; send smaller batches");
+        refuseIf(
+                batch.conditionsBytes > StreamPublication.ATOMIC_COMMAND_BYTES_MAX,
+                JetStreamError.ATOMIC_TOO_LARGE,
+                "more than " + StreamPublication.ATOMIC_COMMAND_BYTES_MAX
+                        + " bytes of message IDs and expectations; send smaller batches");
         refuseIf(!open.tryCharge(batch, (long) MESSAGE_HEAP_BYTES + bytes), JetStreamError.ATOMIC_NO_MEMORY);
-        batch.records.add(UnsafeByteOperations.unsafeWrap(record));
+        batch.records.add(
+                UnsafeByteOperations.unsafeWrap(PendingStreamPublication.recordOf(message, subject, dataBytes)));
     }
 
     /** Consumers recognize the end of a batch by a header, so the last stored message gets it in place of an end marker. */
-    private static PublishProto runOf(Staged batch, Headers commit) {
+    private static ByteString recordsOf(Staged batch, Headers commit) {
         List<ByteString> records = batch.records;
         if (commit.isEndMarker()) {
             StreamRecordCursor.Fields last = StreamRecordCursor.parse(records.remove(records.size() - 1));
             records.add(StreamRecordCursor.of(last.subject(), StoredHeaders.withCommit(last.headers()), last.data()));
         }
         records.replaceAll(RunRecordCursor::of);
-        return batch.run.setRecords(ByteString.copyFrom(records)).build();
+        return ByteString.copyFrom(records);
     }
 
     private void adviseOf(OpenBatches.Key key, ApiError error) {
@@ -251,13 +265,36 @@ final class AtomicBatches {
     /** Keeps the memory of its batch until the answer, because back pressure only sees the size of the last message. */
     private final class Commit extends PendingStreamPublication {
         private final Staged batch;
+        private final StreamCommand command;
         private PublishProto run;
 
-        private Commit(Staged batch, Message message, @Nullable ReplyAddress ackTo, PublishProto run) {
+        /** The records, if they enter the log in chunks. */
+        private @Nullable ByteBuf upload;
+
+        private Commit(Staged batch, Message message, @Nullable ReplyAddress ackTo, ByteString records) {
             super(batch.key.stream(), message, ackTo, null);
             this.batch = batch;
-            this.run = run;
-            releaseContent(); // the run has the message
+            this.command = batch.hasLargeMessage
+                    ? batch.key.stream().commandChargedTo(Objects.requireNonNull(message.sender()))
+                    : batch.key.stream().command();
+            if (batch.hasLargeMessage || batch.bytes > ATOMIC_COMMAND_BYTES_MAX) {
+                upload = Unpooled.wrappedBuffer(
+                        records.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new));
+            } else {
+                batch.run.setRecords(records);
+            }
+            this.run = batch.run.build();
+            releaseContent(); // the records have the message
+        }
+
+        @Override
+        public StreamCommand command() {
+            return command;
+        }
+
+        @Override
+        public @Nullable ByteBuf largeData() {
+            return upload;
         }
 
         @Override
@@ -265,9 +302,10 @@ final class AtomicBatches {
             return run;
         }
 
+        /** Uploaded records count too, so that no log entry commits several large batches. */
         @Override
         public int recordBytes() {
-            return batch.bytes;
+            return Math.min(batch.bytes, ATOMIC_COMMAND_BYTES_MAX);
         }
 
         @Override
@@ -282,6 +320,7 @@ final class AtomicBatches {
         void end() {
             // A refusal that waits for its link keeps this object.
             run = PublishProto.getDefaultInstance();
+            upload = null;
             batch.dropMessages();
             open.release(batch);
             super.end();

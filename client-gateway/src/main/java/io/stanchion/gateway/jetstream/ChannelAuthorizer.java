@@ -20,7 +20,6 @@ import java.util.function.Predicate;
  */
 record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
     private static final Subject EVERYTHING = Subject.of(">");
-    private static final Subject INBOXES = Subject.of("_INBOX.>");
 
     boolean mayPublish(Permissions user, String stream) {
         return isAllowed(user, stream, channel -> router.streaming().mayPublish(user, channel));
@@ -54,7 +53,7 @@ record ChannelAuthorizer(Router router, JetStreamChannelView exposed) {
                             config.getRepublish().getSrc(),
                             config.getRepublish().getDest())
                     .target();
-            if (target.intersect(INBOXES) != null || includesExposed(target)) {
+            if (target.intersect(SubjectAuthorizer.INBOXES) != null || includesExposed(target)) {
                 return true;
             }
         }

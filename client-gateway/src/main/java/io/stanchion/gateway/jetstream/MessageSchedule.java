@@ -77,12 +77,12 @@ public final class MessageSchedule {
         return !text.isEmpty()
                 && JetStreamFieldRules.isPattern(text)
                 && SubjectFilter.isLiteral(subject)
-                && !SubjectAuthorizer.isInternal(Subject.of(text));
+                && !SubjectAuthorizer.isReserved(Subject.of(text));
     }
 
     private static LongUnaryOperator parseTimes(HeaderBlock headers) throws ApiException {
         boolean hasZone = headers.has(TIME_ZONE);
-        refuseIf(hasZone && !ZONES.contains(headers.text(TIME_ZONE)), JetStreamError.SCHEDULE_TIME_ZONE_INVALID);
+        ZoneId zone = hasZone ? zoneOf(headers.text(TIME_ZONE)) : ZoneOffset.UTC;
         String pattern = headers.text(TimerHeaders.SCHEDULE);
         if (pattern.startsWith(AT)) {
             long time = TimerHeaders.parseTime(pattern.substring(AT.length()));
@@ -94,11 +94,19 @@ public final class MessageSchedule {
             return after -> TimerHeaders.nanosOf(nearestSecond(after).plusNanos(interval));
         }
         CronExpression cron = CronExpression.parse(pattern);
-        ZoneId zone = hasZone ? ZoneId.of(headers.text(TIME_ZONE)) : ZoneOffset.UTC;
         return after -> {
             Instant next = cron.next(Instant.ofEpochSecond(0, after), zone);
             return next == null ? 0 : TimerHeaders.nanosOf(next);
         };
+    }
+
+    /** Only the leader computes the times, so {@code Local} is its zone, as in nats-server. */
+    private static ZoneId zoneOf(String name) throws ApiException {
+        if (name.equals("Local")) {
+            return ZoneId.systemDefault();
+        }
+        refuseIf(!ZONES.contains(name), JetStreamError.SCHEDULE_TIME_ZONE_INVALID);
+        return ZoneId.of(name);
     }
 
     private static Instant nearestSecond(long nanos) {

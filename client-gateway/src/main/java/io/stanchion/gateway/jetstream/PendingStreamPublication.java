@@ -74,12 +74,7 @@ class PendingStreamPublication implements StreamPublication, Runnable {
                 ? ofExporter
                 : Caller.linkOf(message);
         this.linkEpoch = link == null ? 0 : link.epoch();
-        this.command = isLarge
-                ? stream.command().toBuilder()
-                        .setUser(sender.user())
-                        .setSource(sender.source())
-                        .build()
-                : stream.command();
+        this.command = isLarge ? stream.commandChargedTo(sender) : stream.command();
         this.largeData =
                 isLarge ? content.retainedSlice(content.readerIndex() + message.headerBytes(), dataBytes) : null;
         this.record = recordOf(message, stream.transform(subject), isLarge ? 0 : dataBytes);

@@ -4,20 +4,45 @@ import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.ExportingClient;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
 
-/** The reply subject of a request, and the user who has named it. */
-public record ReplyAddress(Subject subject, AuthorizedRecipient recipient) {
+/**
+ * The reply subject of a request, and the user who has named it.
+ *
+ * @param otherAccount null if the subject is in the account that responds
+ */
+public record ReplyAddress(
+        Subject subject,
+        AuthorizedRecipient recipient,
+        @Nullable Router otherAccount) {
+
+    public ReplyAddress(Subject subject, AuthorizedRecipient recipient) {
+        this(subject, recipient, null);
+    }
     /** Returns null if the client wants no reply. */
     public static @Nullable ReplyAddress of(Message request) {
         Subject reply = request.reply();
         PublishingClient sender = request.sender();
-        return reply == null || sender == null
-                ? null
-                : new ReplyAddress(
-                        reply,
-                        SubjectAuthorizer.recipient(sender.login(), SubjectAuthorizer.permissionsOf(sender), reply));
+        if (reply == null || sender == null) {
+            return null;
+        }
+        if (sender instanceof ExportingClient exporting) {
+            Subject inExporter = exporting.replyInExporter();
+            if (inExporter != null) {
+                return of(exporting.client(), inExporter, exporting.exporter());
+            }
+        }
+        return of(sender, reply, null);
+    }
+
+    private static ReplyAddress of(PublishingClient sender, Subject reply, @Nullable Router otherAccount) {
+        return new ReplyAddress(
+                reply,
+                SubjectAuthorizer.recipient(sender.login(), SubjectAuthorizer.permissionsOf(sender), reply),
+                otherAccount);
     }
 
     /** The message has no sender, so no service and no stream takes it for a request. */

@@ -12,6 +12,7 @@ import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,10 @@ public final class RepublishSender {
     /** Any user may have configured the stream, so a streaming inbox must not trust its messages. */
     private static final AuthorizedRecipient UNTRUSTED = AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
 
-    /** No stream stores a message that was republished, or delivered to a stream, more often. */
+    /** A cycle ends after this many hops. Not at the first repeated stream: a message may return under another subject. */
     static final int HOPS_MAX = 8;
 
+    private static final String STREAM = "Nats-Stream: ";
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
 
     private final JetStreamContext context;
@@ -95,11 +97,11 @@ public final class RepublishSender {
         return true;
     }
 
-    /** Whether streams have passed this message on so often that they probably form a cycle. Each time adds the same headers again. */
+    /** Whether the message has made many hops, and one of them twice. Each hop adds a header with the name of its stream. */
     static boolean isInCycle(Message message) {
-        return message.headers().lines().stream()
-                        .filter(line -> line.startsWith(LAST_SEQUENCE) || line.startsWith(StoredHeaders.DELIVERED_TO))
-                        .count()
-                > HOPS_MAX;
+        List<String> hops = message.headers().lines().stream()
+                .filter(line -> line.startsWith(STREAM) || line.startsWith(StoredHeaders.DELIVERED_TO))
+                .toList();
+        return hops.size() > HOPS_MAX && new HashSet<>(hops).size() < hops.size();
     }
 }

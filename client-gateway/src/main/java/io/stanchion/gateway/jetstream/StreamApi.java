@@ -1,7 +1,9 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Permissions;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.limit.Limit;
+import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.jetstream.Advisory;
@@ -93,6 +95,20 @@ final class StreamApi {
         }
         ApiException.refuseIf(
                 !channels.mayConfigure(call.channelPermissions(), config), JetStreamError.SUBJECTS_OF_CHANNELS);
+        checkInboxes(call.channelPermissions(), config);
+    }
+
+    /** Inboxes have the replies to other users, and the messages that they get from channels. So this rule needs no strict permissions. */
+    private static void checkInboxes(Permissions user, StreamConfig config) throws ApiException {
+        for (String subject : config.getSubjectsList()) {
+            Subject inboxes = Subject.of(subject).intersect(SubjectAuthorizer.INBOXES);
+            if (inboxes != null && !SubjectAuthorizer.mayCapture(user, inboxes)) {
+                throw new ApiException(
+                        JetStreamError.INVALID_CONFIG,
+                        "permissions violation for stream subject " + GoQuote.quote(subject)
+                                + "; it includes inboxes, so the user needs the permission to subscribe to " + inboxes);
+            }
+        }
     }
 
     /** In nats-server, the permission for the subject of the request is enough. */

@@ -256,11 +256,11 @@ final class StreamConfigValidator {
                     Wildcards.overlap(SYSTEM_API, text) && !SYSTEM_EVENTS.covers(subject),
                     "subjects that overlap with system api require no-ack to be true");
         }
-        if (SubjectAuthorizer.isInternal(subject)) {
+        if (SubjectAuthorizer.isReserved(subject)) {
             throw new ApiException(
                     JetStreamError.INVALID_CONFIG,
                     "subject " + GoQuote.quote(text)
-                            + " is reserved for inboxes, NATS Streaming or other servers; choose another subject");
+                            + " is reserved for NATS Streaming or other servers; choose another subject");
         }
         if (!SubjectAuthorizer.mayCapture(user, subject)) {
             throw new ApiException(

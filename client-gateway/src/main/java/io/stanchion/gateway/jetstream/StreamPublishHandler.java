@@ -78,6 +78,14 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
         return command;
     }
 
+    /** For a large message, whose memory is charged to its publisher. */
+    StreamCommand commandChargedTo(PublishingClient sender) {
+        return command.toBuilder()
+                .setUser(sender.user())
+                .setSource(sender.source())
+                .build();
+    }
+
     String fullName() {
         return fullName;
     }
@@ -137,14 +145,21 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
     }
 
     private boolean isStorable(Subject subject) {
-        return !SubjectAuthorizer.isInternal(subject)
+        return !SubjectAuthorizer.isReserved(subject)
                 && !context.router().streaming().isRequest(subject);
     }
 
     /** Without {@code strict_permissions}, any user can name any deliver subject. That must not be a way into a channel. */
+    private boolean isAddressable(Subject subject) {
+        return isStorable(subject) && !context.channelAccess().exposed().isExposed(subject.toString());
+    }
+
+    /** A stream on {@code _INBOX.>} must neither store its own deliveries again, nor use up the messages for a client that has left. */
     @Override
     public boolean storesDeliveriesTo(Subject subject) {
-        return isStorable(subject) && !context.channelAccess().exposed().isExposed(subject.toString());
+        return isAddressable(subject)
+                && (!SubjectAuthorizer.isInbox(subject)
+                        || config.getSubjectsList().contains(subject.toString()));
     }
 
     /** A consumer that feeds this stream waits for the log, as a client does. */
@@ -159,7 +174,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
                     .limitCounters()
                     .record(
                             Limit.REPUBLISH_CYCLE,
-                            "stream {} does not store a message that streams have passed on more than {} times; remove the cycle of republish destinations or deliver subjects",
+                            "stream {} does not store a message that streams have passed on in a cycle more than {} times; remove the cycle of republish destinations or deliver subjects",
                             fullName,
                             RepublishSender.HOPS_MAX);
             return false;
@@ -173,7 +188,9 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
         return !isStatus
                 && checkHops(message)
                 && (!ServerSender.is(message.originalSender(), ServerSender.Kind.ADDRESSED)
-                        || storesDeliveriesTo(message.subject()));
+                        || (message.reply() == null
+                                ? isAddressable(message.subject())
+                                : storesDeliveriesTo(message.subject())));
     }
 
     /** A delivery of a consumer is stored under its original subject, unless that could bypass a permission. A PubAck would be no ack, so none is sent. */
@@ -183,7 +200,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
                 && config.getChannel().isEmpty()
                 && original.isPattern()
                 && original.isLiteral()
-                && storesDeliveriesTo(original)
+                && isAddressable(original)
                 && !isBeyondImport(delivery, original);
         return delivery.withSubjects(isKept ? original : delivery.subject(), null);
     }

@@ -16,8 +16,11 @@ import java.util.stream.Stream;
  * its creator names, and a consumer or a reply writes to them.
  */
 final class SubjectAuthorizer {
-    /** Inboxes, NATS Streaming, and the traffic between servers. No stream stores these subjects. */
-    private static final List<Subject> INTERNAL = prefixes("_INBOX.", "_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+    private static final Subject INBOX_PREFIX = Subject.of("_INBOX.");
+    static final Subject INBOXES = Subject.of("_INBOX.>");
+
+    /** NATS Streaming, and the traffic between servers. No stream stores these subjects. */
+    private static final List<Subject> RESERVED = prefixes("_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
 
     /** Only streams serve these subjects, so their publishers need no permission to subscribe. */
     private static final List<Subject> BUCKETS = prefixes("$KV.", "$O.");
@@ -42,7 +45,15 @@ final class SubjectAuthorizer {
     }
 
     static boolean isInternal(Subject subject) {
-        return startsWithAny(subject, INTERNAL);
+        return isInbox(subject) || isReserved(subject);
+    }
+
+    static boolean isInbox(Subject subject) {
+        return subject.startsWith(INBOX_PREFIX);
+    }
+
+    static boolean isReserved(Subject subject) {
+        return startsWithAny(subject, RESERVED);
     }
 
     static boolean isDeliverable(Subject subject) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A message for a JetStream stream, see {@link StreamRecordCursor}. Exactly one of the callbacks is called, on any thread; it must not block. */
 public interface StreamPublication extends AppendableMessage {
-    /** An atomic batch is one command, and must fit into a log entry. */
-    int ATOMIC_BYTES_MAX = 4_000_000;
+    /** The command of an atomic batch must fit into a log entry. The records of a larger batch are its {@link #largeData}. */
+    int ATOMIC_COMMAND_BYTES_MAX = 4_000_000;
 
     /** The command that stores the message, without an action. */
     StreamCommand command();
@@ -19,7 +19,7 @@ public interface StreamPublication extends AppendableMessage {
     PublishConditions.@Nullable Builder conditions();
 
     /**
-     * The atomic batch that this message commits; null for other messages. The batch is stored in place of the record, and has the size
+     * The atomic batch that this message commits; null for other messages. The batch is stored in place of the record, and its command counts as
      * {@link #recordBytes}. The callbacks get the sequence of its first message, and the value of its last one.
      */
     @Nullable

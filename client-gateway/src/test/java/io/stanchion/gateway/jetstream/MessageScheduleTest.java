@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.TimerHeaders;
+import java.time.ZoneId;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -73,5 +74,13 @@ class MessageScheduleTest {
         ByteString produced = Objects.requireNonNull(parse("@daily", null)).headersOfMessage(hostile, 0);
 
         assertThat(HeaderBlock.of(produced).text(TimerHeaders.SCHEDULER)).isEqualTo("s.a");
+    }
+
+    @Test
+    void shouldTakeLocalForTheZoneOfThisMachine() {
+        assertThat(Objects.requireNonNull(parse("@daily", "Local")).firstNanos(1))
+                .isEqualTo(Objects.requireNonNull(
+                                parse("@daily", ZoneId.systemDefault().getId()))
+                        .firstNanos(1));
     }
 }

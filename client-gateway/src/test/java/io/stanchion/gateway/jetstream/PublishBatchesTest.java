@@ -5,9 +5,11 @@ import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBufUtil;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Refusals;
@@ -125,6 +127,20 @@ class PublishBatchesTest {
                         commit -> StreamRecordCursor.count(commit.atomicBatch().getRecords()))
                 .containsExactly(1, 2);
         assertThat(js.router.limitCounters().count(Limit.OPEN_BATCHES)).isPositive();
+    }
+
+    @Test
+    void shouldUploadABatchWithALargeMessageAndChargeItsUser() {
+        atomic(ANN, "b", 1, "", 2_000_000);
+        atomic(ANN, "b", 2, COMMIT, 1);
+
+        StreamPublication commit = js.log.streamPublications.get(0);
+        assertThat(commit.atomicBatch().getRecords()).isEmpty();
+        assertThat(StreamRecordCursor.count(ByteString.copyFrom(ByteBufUtil.getBytes(commit.largeData()))))
+                .isEqualTo(2);
+        assertThat(commit.command().getUser()).isEqualTo("ann");
+        commit.onStored(1);
+        assertThat(js.resources.takenBytes()).isZero();
     }
 
     @Test

@@ -15,11 +15,15 @@ import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
+import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StreamRecordCursor;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +138,56 @@ class StreamImportsTest {
         js.log.streamPublications.forEach(publication -> publication.onStored(1));
 
         assertThat(js.answers).singleElement().asString().contains("'seq':1");
+        assertThat(js.router.limitCounters().count(Limit.IMPORTED_REPLIES)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldReturnThePubAckForACustomInboxOnlyToTheExporter(Kind wayBack) {
+        Import messages = importOf(Kind.STREAM, "B", "o", "s.o");
+        if (wayBack == Kind.STREAM) {
+            setImports("A", messages);
+            setImports("B", importOf(wayBack, "A", "replies.>", "own.>"));
+        } else {
+            setImports("A", messages, importOf(wayBack, "B", "own.>", "replies.>"));
+        }
+        js.router.subscribe(
+                Subject.of("replies.>"), null, SubscriptionScope.CLUSTER, message -> js.answers.add("in A"));
+        accounts.named("B")
+                .subscriptions()
+                .subscribe(Subject.of("own.1"), SubscriptionScope.CLUSTER, message -> js.answers.add("in B"));
+        other.publish(message("o", ROOT).withSubjects(Subject.of("o"), Subject.of("replies.1")));
+        js.log.streamPublications.get(0).onStored(1);
+
+        assertThat(js.answers).containsExactly("in B");
+    }
+
+    @Test
+    void shouldStoreADeliveryOnlyForAnInboxThatTheStreamNames() {
+        js.onStream("S", "_INBOX.*.*", "_INBOX.named");
+        js.router.publish(delivery("_INBOX.gone.1", "t.a", ANYONE));
+        js.router.publish(delivery("_INBOX.named", "t.a", ANYONE));
+        js.router.publish(
+                Message.to(new Login("ann", true), Subject.of("_INBOX.streaming.1"), null, Unpooled.EMPTY_BUFFER));
+
+        assertThat(stored()).containsExactly("_INBOX.named");
+        assertThat(js.router.destination(Subject.of("_INBOX.gone.1"), ANYONE)).isNull();
+    }
+
+    @Test
+    void shouldNotTakeTheClientForAnAuditFromTheHeaderOfAnExporter() {
+        connect(Kind.STREAM, "o", "request");
+        List<String> clients = new ArrayList<>();
+        accounts.named("A")
+                .subscriptions()
+                .subscribe(
+                        Subject.of("request"),
+                        SubscriptionScope.NODE,
+                        request -> clients.add(RequestInfoHeader.clientOf(request)));
+        byte[] headers = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"forged\"}\r\n\r\n".getBytes(StandardCharsets.UTF_8);
+        other.publish(new Message(Subject.of("o"), null, headers.length, Unpooled.wrappedBuffer(headers), null, ROOT));
+
+        assertThat(clients).containsExactly(ROOT.describe(false));
     }
 
     @Test

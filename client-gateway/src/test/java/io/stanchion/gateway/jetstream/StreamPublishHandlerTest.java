@@ -124,7 +124,21 @@ class StreamPublishHandlerTest {
 
         assertThat(js.log.streamPublications)
                 .extracting(publication -> recordOf(publication).subject().toStringUtf8())
-                .containsExactly("plain", "$JS.API.STREAM.CREATE.T");
+                .containsExactly("_INBOX.other.1", "plain", "$JS.API.STREAM.CREATE.T");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"_INBOX.ann.>, true", "orders.>, true", "_INBOX.>, false", ">, false", "*.bob.*, false"})
+    void shouldLetAUserCaptureOnlyItsOwnInboxesEvenWithoutStrictPermissions(String subject, boolean isAccepted) {
+        js.hasStrictPermissions = false;
+        js.send(
+                JetStreamFixture.user("ann", ">", "_INBOX.ann.>"),
+                "$JS.API.STREAM.CREATE.T",
+                INBOX,
+                "",
+                "{'name':'T','no_ack':true,'subjects':['" + subject + "']}");
+
+        assertThat(js.answers).hasSize(isAccepted ? 0 : 1).allMatch(answer -> answer.contains("it includes inboxes"));
     }
 
     @Test

@@ -236,11 +236,7 @@ public final class Account {
             subscriptions.setStreams(wantedStreams.stream()
                     .distinct()
                     .map(each -> known.computeIfAbsent(
-                            each,
-                            added -> new ImportedStream(
-                                    added,
-                                    this,
-                                    accounts.named(added.exporter()).router())))
+                            each, added -> new ImportedStream(added, this, accounts.named(added.exporter()))))
                     .toList());
             links.forEach(AccountLink::subscribeToImports);
         }

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.Login;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,21 @@ import org.jspecify.annotations.Nullable;
 public final class ExportingClient implements CrossAccountSender {
     private final ImportedStream stream;
     private final Message exported;
+    private final @Nullable Subject replyInExporter;
 
-    ExportingClient(ImportedStream stream, Message exported) {
+    ExportingClient(ImportedStream stream, Message exported, @Nullable Subject replyInExporter) {
         this.stream = stream;
         this.exported = exported;
+        this.replyInExporter = replyInExporter;
+    }
+
+    public Router exporter() {
+        return stream.exporter();
+    }
+
+    /** Null unless the PubAck must be published in the {@link #exporter}. */
+    public @Nullable Subject replyInExporter() {
+        return replyInExporter;
     }
 
     /** Whether the other sender stands for the same publish through the same import. */

@@ -16,6 +16,7 @@ import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceAware;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +36,7 @@ final class ImportedStream {
     private final Import definition;
     private final Account importer;
     private final SubjectMapping back;
+    private final Account exportingAccount;
     private final Router exporter;
 
     /** The number of subscriptions in each queue group. Guarded by this. */
@@ -45,11 +47,12 @@ final class ImportedStream {
 
     private record Mapped(Subject exported, Subject local) {}
 
-    ImportedStream(Import definition, Account importer, Router exporter) {
+    ImportedStream(Import definition, Account importer, Account exporter) {
         this.importer = importer;
         this.definition = definition;
         this.back = definition.mapping().reversed();
-        this.exporter = exporter;
+        this.exportingAccount = exporter;
+        this.exporter = exporter.router();
     }
 
     /** The part of this import that a client's pattern covers, as a pattern of the exporting account; null if there is no overlap. */
@@ -159,6 +162,28 @@ final class ImportedStream {
         return known.local;
     }
 
+    /**
+     * The subject in the exporter to which a further import maps this reply subject. The PubAck is published only there, so it reaches no
+     * subscriber of this account. Null if there is no such import, or if a PubAck in an inbox of this account passes it anyway.
+     */
+    private @Nullable Subject replyInExporter(Subject reply) {
+        for (Import each : importer.imports()) {
+            if (each.kind() == Import.Kind.SERVICE
+                    && each.exporter().equals(definition.exporter())
+                    && each.mapping().target().matches(reply)) {
+                return each.mapping().reversed().apply(reply);
+            }
+        }
+        if (!reply.startsWith(INBOXES)) {
+            for (ImportedStream each : exportingAccount.subscriptions().streams()) {
+                if (each.exportingAccount.equals(importer) && each.back.target().matches(reply)) {
+                    return each.definition.mapping().apply(reply);
+                }
+            }
+        }
+        return null;
+    }
+
     private final class Importing implements Subscriber, TraceAware {
         private final Subscriber subscriber;
         private final SubscriptionScope scope;
@@ -176,14 +201,26 @@ final class ImportedStream {
                 // The sender tells an MQTT session that its account has not stored the message.
                 return message.sender() == null || MqttLinkSubjects.copyOf(message) == null
                         ? imported(message)
-                        : imported(message).withSender(new ExportingClient(ImportedStream.this, message));
+                        : imported(message).withSender(new ExportingClient(ImportedStream.this, message, null));
             }
             Subject reply = message.reply();
-            boolean keepsReply = reply != null
-                    && (JetStreamDelivery.isAckSubject(reply)
-                            || (reply.startsWith(INBOXES) && importer.router().hasInterest(reply)));
+            boolean keepsReply = reply != null && JetStreamDelivery.isAckSubject(reply);
+            Subject inExporter = null;
+            if (reply != null && !keepsReply && importer.router().hasInterest(reply)) {
+                inExporter = scope == SubscriptionScope.STREAM ? replyInExporter(reply) : null;
+                keepsReply = inExporter != null || reply.startsWith(INBOXES);
+                if (!keepsReply && importer.router().destination(reply, null) != null) {
+                    importer.router()
+                            .limitCounters()
+                            .record(
+                                    Limit.IMPORTED_REPLIES,
+                                    "account {} sends no JetStream response for a message that it imports from account {}; export the reply subject to that account, or import a service",
+                                    importer.name(),
+                                    definition.exporter());
+                }
+            }
             return message.withSubjects(localSubject(message.subject()), keepsReply ? reply : null)
-                    .withSender(new ExportingClient(ImportedStream.this, message));
+                    .withSender(new ExportingClient(ImportedStream.this, message, inExporter));
         }
 
         @Override

@@ -31,12 +31,13 @@ import org.junit.jupiter.api.Test;
 class ImportedStreamTest {
     @Test
     void shouldMapAPageToItsSubjectInThisAccount() throws Exception {
-        Router news = new Accounts().named("NEWS").router();
+        Account account = new Accounts().named("NEWS");
+        Router news = account.router();
         Import definition =
                 new Import(Kind.STREAM, "NEWS", SubjectMapping.of("news.*", "from.news.*"), Responses.DEFAULT);
         List<String> received = new ArrayList<>();
 
-        SubscriptionHandle interest = new ImportedStream(definition, new Accounts().named("SHOP"), news)
+        SubscriptionHandle interest = new ImportedStream(definition, new Accounts().named("SHOP"), account)
                 .subscribe(
                         Subject.of("from.>"),
                         null,
@@ -52,10 +53,11 @@ class ImportedStreamTest {
 
     @Test
     void shouldNotPassOnWhatTheStreamingServiceSendsToAUser() throws Exception {
-        Router news = new Accounts().named("NEWS").router();
+        Account account = new Accounts().named("NEWS");
+        Router news = account.router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of(">", "from.>"), Responses.DEFAULT);
         List<Message> received = new ArrayList<>();
-        assertThat(new ImportedStream(definition, new Accounts().named("SHOP"), news)
+        assertThat(new ImportedStream(definition, new Accounts().named("SHOP"), account)
                         .subscribe(Subject.of("from.>"), null, SubscriptionScope.CLUSTER, received::add))
                 .isNotNull();
         Login ann = new Login("ann", false);
@@ -102,9 +104,10 @@ class ImportedStreamTest {
 
     @Test
     void shouldStopServingAClientWhoseSubscriptionsHoldUpTheExporter() {
-        Router news = new Accounts().named("NEWS").router();
+        Account account = new Accounts().named("NEWS");
+        Router news = account.router();
         Import definition = new Import(Kind.STREAM, "NEWS", SubjectMapping.of("a", "a"), Responses.DEFAULT);
-        ImportedStream stream = new ImportedStream(definition, new Accounts().named("SHOP"), news);
+        ImportedStream stream = new ImportedStream(definition, new Accounts().named("SHOP"), account);
         Client client = new Client();
         for (int i = 0; i < 1_000; i++) {
             assertThat(stream.subscribe(Subject.of("a"), null, SubscriptionScope.CLUSTER, client))

@@ -129,19 +129,31 @@ class JetStreamBatchesIT {
         eventually(() -> js.assertState("'messages':1,'first_seq':2,'last_seq':4"));
     }
 
+    @JetStreamCheck
+    void shouldStoreAndRepublishAnAtomicBatchThatIsLargerThanALogEntry(JetStreamClient js) throws IOException {
+        js.createStream(ATOMIC, DIRECT, "'republish':{'src':'s.>','dest':'copy.>','headers_only':true}");
+        JetStreamInbox copies = js.subscribe("copy.>");
+        String body = "x".repeat(10_240);
+        for (int i = 1; i < 1000; i++) {
+            js.send("s.a", null, body + i, at(i));
+        }
+        js.publish("s.b", body, at(1000), COMMIT).has("'seq':1000,'count':1000");
+
+        assertThat(last(js, "S", "s.a").body()).isEqualTo(body + 999);
+        for (int i = 1; i <= 1000; i++) {
+            copies.next().hasHeader("Nats-Batch-Sequence", i);
+        }
+    }
+
     @JetStreamCheck(differs = Difference.BATCH_SIZE)
-    void shouldLimitTheBytesOfAnAtomicBatch(JetStreamClient js) throws IOException {
-        js.createStream(ATOMIC, DIRECT);
-        String body = "x".repeat(999_800);
-        for (int i = 1; i <= 4; i++) {
+    void shouldRefuseAnAtomicBatchBeyondTheMemoryOfItsUser(JetStreamClient js) throws IOException {
+        js.createStream(ATOMIC);
+        String body = "x".repeat(1_000_000);
+        for (int i = 1; i < 20; i++) {
             js.send("s.a", null, body, at(i));
         }
-        js.publish("s.a", body, at(5), COMMIT).fails(400, 10199);
-        for (int i = 1; i <= 4; i++) {
-            js.send("s.a", null, body, at(i));
-        }
-        js.publish("s.b", "", at(5), COMMIT).has("'seq':5");
-        assertThat(last(js, "S", "s.a").body().equals(body)).isTrue();
+        js.publish("s.a", body, at(20), COMMIT).fails(503, 10023);
+        atomic(js, PLAIN).has("'seq':1");
     }
 
     @JetStreamCheck

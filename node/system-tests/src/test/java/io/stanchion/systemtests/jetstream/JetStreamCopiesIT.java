@@ -93,6 +93,34 @@ class JetStreamCopiesIT {
     }
 
     @JetStreamCheck
+    void shouldRepublishAlongALongChain(JetStreamClient js) throws IOException {
+        for (int i = 0; i < 10; i++) {
+            js.createNamed("S" + i, "'republish':{'src':'S" + i + "','dest':'S" + (i + 1) + "'}")
+                    .succeeds();
+        }
+        js.store("S0");
+        awaitState(js, "S9", "'messages':1");
+    }
+
+    @JetStreamCheck
+    void shouldNotAcknowledgeADeliveryThatAStreamStores(JetStreamClient js) throws IOException {
+        js.createStream();
+        js.createNamed("T", "'subjects':['t']").succeeds();
+        js.createConsumer("'deliver_subject':'t','max_deliver':3,'ack_wait':" + JetStreamClient.nanos(100));
+        js.store("s.a");
+        awaitState(js, "T", "'messages':3");
+    }
+
+    @JetStreamCheck
+    void shouldStoreTheRepliesOfClientsAndOfJetStream(JetStreamClient js) throws IOException {
+        js.createStream();
+        js.createNamed("T", "'subjects':['_INBOX.kept.>']").succeeds();
+        js.store("_INBOX.kept.1");
+        js.send("s.a", "_INBOX.kept.2", "");
+        eventually(() -> get(js, "T", 2).has("'message':{'subject':'_INBOX.kept.2'}"));
+    }
+
+    @JetStreamCheck
     void shouldStoreTheTransformedSubject(JetStreamClient js) throws IOException {
         js.tryCreateStream("'subject_transform':{'src':'s..a','dest':'y'}").fails(400, 10155);
         js.tryCreateStream("'subject_transform':{'src':'s.*','dest':'y.{{wildcard(2)}}'}")
