@@ -75,9 +75,9 @@ public final class ChunkedData extends StoredRow {
         return offloadedLast;
     }
 
-    /** Returns false unless the block has the next chunks. */
+    /** Returns false unless the block has the next chunks of a stored message. An upload stays local, for {@link #read}. */
     public boolean tryOffload(ObjectBlock block) {
-        if (block.first() != offloadedLast + 1 || block.last() > chunks) {
+        if (messages.isEmpty() || block.first() != offloadedLast + 1 || block.last() > chunks) {
             return false;
         }
         offloadedLast = block.last();
