@@ -316,7 +316,7 @@ public enum Difference {
     RESERVED_SUBJECTS(
             Area.JETSTREAM,
             "Lets any user's stream capture any subject, and a consumer deliver to `$SYS.>`.",
-            "Needs the permission to subscribe for a stream on inboxes. Keeps [the subjects](jetstream.md#permissions) of NATS Streaming, of an"
+            "Needs the permission to subscribe for a stream on inboxes, and stores none for a subject like `*.orders`. Keeps [the subjects](jetstream.md#permissions) of NATS Streaming, of an"
                     + " auth callout and between servers from all users.",
             "A stream must not give a user passwords or forbidden replies, or send requests in the name of the server."),
 
@@ -443,7 +443,7 @@ public enum Difference {
     REPUBLISH_CHAIN(
             Area.COPIES,
             "Stores a republished or delivered message in another stream after any number of such hops, also in a loop.",
-            "Drops it after 8 hops if its headers name one hop twice, and logs the drop. Adds the header `Nats-Delivered-To` to a stored delivery for that.",
+            "Drops it after 32 hops, or after 8 if its headers name one hop twice, and logs the drop. Adds the header `Nats-Delivered-To` to a stored delivery for that.",
             "A loop would fill the log."),
     SOURCE_CYCLES(
             Area.COPIES,

@@ -29,6 +29,9 @@ public final class RepublishSender {
     /** A cycle ends after this many hops. Not at the first repeated stream: a message may return under another subject. */
     static final int HOPS_MAX = 8;
 
+    /** A longer chain counts as a cycle, whatever its streams are. */
+    static final int CHAIN_HOPS_MAX = 32;
+
     private static final String STREAM = "Nats-Stream: ";
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
 
@@ -102,6 +105,6 @@ public final class RepublishSender {
         List<String> hops = message.headers().lines().stream()
                 .filter(line -> line.startsWith(STREAM) || line.startsWith(StoredHeaders.DELIVERED_TO))
                 .toList();
-        return hops.size() > HOPS_MAX && new HashSet<>(hops).size() < hops.size();
+        return hops.size() > CHAIN_HOPS_MAX || (hops.size() > HOPS_MAX && new HashSet<>(hops).size() < hops.size());
     }
 }

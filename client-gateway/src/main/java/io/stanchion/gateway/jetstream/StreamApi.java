@@ -101,7 +101,7 @@ final class StreamApi {
     /** Inboxes have the replies to other users, and the messages that they get from channels. So this rule needs no strict permissions. */
     private static void checkInboxes(Permissions user, StreamConfig config) throws ApiException {
         for (String subject : config.getSubjectsList()) {
-            Subject inboxes = Subject.of(subject).intersect(SubjectAuthorizer.INBOXES);
+            Subject inboxes = SubjectAuthorizer.inboxesOf(subject);
             if (inboxes != null && !SubjectAuthorizer.mayCapture(user, inboxes)) {
                 throw new ApiException(
                         JetStreamError.INVALID_CONFIG,

@@ -24,6 +24,7 @@ import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             StreamSubjectTransform.of(SubjectTransform.getDefaultInstance());
     private volatile boolean hasChangedSubjects;
     private volatile TimerHeaderValidator timers;
+    private volatile List<Subject> inboxes = List.of();
     private List<String> subjects = List.of();
 
     StreamPublishHandler(PublishContext context, String name) {
@@ -66,6 +68,9 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
             hasChangedSubjects = true;
         }
         subjects = config.getSubjectsList();
+        inboxes = subjects.stream()
+                .flatMap(subject -> Stream.ofNullable(SubjectAuthorizer.inboxesOf(subject)))
+                .toList();
         this.config = config;
         transform = StreamSubjectTransform.of(config.getSubjectTransform());
     }
@@ -146,6 +151,7 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
 
     private boolean isStorable(Subject subject) {
         return !SubjectAuthorizer.isReserved(subject)
+                && (!SubjectAuthorizer.isInbox(subject) || inboxes.stream().anyMatch(own -> own.matches(subject)))
                 && !context.router().streaming().isRequest(subject);
     }
 
@@ -174,9 +180,10 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
                     .limitCounters()
                     .record(
                             Limit.REPUBLISH_CYCLE,
-                            "stream {} does not store a message that streams have passed on in a cycle more than {} times; remove the cycle of republish destinations or deliver subjects",
+                            "stream {} does not store a message that streams have passed on in a cycle more than {} times, or more than {} times in all; change the republish destinations or deliver subjects",
                             fullName,
-                            RepublishSender.HOPS_MAX);
+                            RepublishSender.HOPS_MAX,
+                            RepublishSender.CHAIN_HOPS_MAX);
             return false;
         }
         return true;

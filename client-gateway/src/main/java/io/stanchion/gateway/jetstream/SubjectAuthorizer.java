@@ -10,6 +10,7 @@ import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps JetStream from being a way around the permissions of a user, or around the privacy of NATS Streaming. A stream reads the subjects that
@@ -19,8 +20,8 @@ final class SubjectAuthorizer {
     private static final Subject INBOX_PREFIX = Subject.of("_INBOX.");
     static final Subject INBOXES = Subject.of("_INBOX.>");
 
-    /** NATS Streaming, and the traffic between servers. No stream stores these subjects. */
-    private static final List<Subject> RESERVED = prefixes("_STAN.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
+    /** NATS Streaming, the answers of an auth callout, and the traffic between servers. No stream stores these subjects. */
+    private static final List<Subject> RESERVED = prefixes("_STAN.", "$SYS._INBOX.", "_R_.", "_GR_.", "$NRG.", "$LDS.");
 
     /** Only streams serve these subjects, so their publishers need no permission to subscribe. */
     private static final List<Subject> BUCKETS = prefixes("$KV.", "$O.");
@@ -50,6 +51,13 @@ final class SubjectAuthorizer {
 
     static boolean isInbox(Subject subject) {
         return subject.startsWith(INBOX_PREFIX);
+    }
+
+    /** The inboxes that a stream with this subject stores; null if none. A subject such as {@code *.orders} matches inboxes only by accident. */
+    static @Nullable Subject inboxesOf(String streamSubject) {
+        Subject subject = Subject.of(streamSubject);
+        boolean hasOnlyWildcards = streamSubject.chars().allMatch(c -> c == '*' || c == '>' || c == '.');
+        return hasOnlyWildcards || isInbox(subject) ? subject.intersect(INBOXES) : null;
     }
 
     static boolean isReserved(Subject subject) {

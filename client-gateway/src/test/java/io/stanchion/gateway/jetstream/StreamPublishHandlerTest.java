@@ -9,11 +9,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.FixedStreamingGuard;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.LargeMessageReference;
+import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.Refusal;
@@ -21,6 +23,7 @@ import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,7 +121,7 @@ class StreamPublishHandlerTest {
         js.router.guardWith(new FixedStreamingGuard(List.of(Subject.of("custom.discover"))));
         js.onStream("S", ">");
 
-        Stream.of("_STAN.pub.c.secret", "_INBOX.other.1", "custom.discover", "_R_.x", "plain")
+        Stream.of("_STAN.pub.c.secret", "_INBOX.other.1", "custom.discover", "_R_.x", "$SYS._INBOX.x", "plain")
                 .forEach(subject -> js.send(ROOT, subject, null, "", ""));
         js.send(ROOT, "$JS.API.STREAM.CREATE.T", "forged", "", "garbage");
 
@@ -128,7 +131,7 @@ class StreamPublishHandlerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"_INBOX.ann.>, true", "orders.>, true", "_INBOX.>, false", ">, false", "*.bob.*, false"})
+    @CsvSource({"_INBOX.ann.>, true", "*.orders, true", "_INBOX.>, false", ">, false", "*.*.*, false"})
     void shouldLetAUserCaptureOnlyItsOwnInboxesEvenWithoutStrictPermissions(String subject, boolean isAccepted) {
         js.hasStrictPermissions = false;
         js.send(
@@ -209,5 +212,28 @@ class StreamPublishHandlerTest {
         js.log.streamPublications.get(0).onStored(1);
 
         assertThat(js.calls).hasSize(1);
+    }
+
+    @Test
+    void shouldStoreNoInboxThroughASubjectThatNeedsNoPermissionForInboxes() {
+        js.onStream("S", "*.bob.*", "_INBOX.ann.>");
+        js.send(ROOT, "_INBOX.bob.1", null, "", "");
+
+        assertThat(js.log.streamPublications).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"32, 1", "33, 0"})
+    void shouldEndAVeryLongChainOfStreams(int hops, int stored) {
+        List<String> headers =
+                IntStream.range(0, hops).mapToObj(i -> "Nats-Stream: S" + i).toList();
+        js.send(
+                new ServerSender(ServerSender.Kind.REPUBLISH, Login.ANONYMOUS),
+                "s.a",
+                null,
+                String.join("\r\n", headers),
+                "x");
+
+        assertThat(js.log.streamPublications).hasSize(stored);
     }
 }

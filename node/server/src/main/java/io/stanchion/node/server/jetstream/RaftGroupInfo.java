@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ final class RaftGroupInfo {
     private final String clusterName;
     private final JetStreamParts parts;
     private final RaftNode raft;
+    private final AtomicBoolean isSteppingDown = new AtomicBoolean();
 
     /** When this node last became the leader. */
     private volatile long leaderSinceNanos;
@@ -119,6 +121,9 @@ final class RaftGroupInfo {
         if (transferee.isEmpty()) {
             return JetStreamError.UNKNOWN_PREFERRED_SERVER.with(GoQuote.quote(preferred));
         }
+        if (isSteppingDown.getAndSet(true)) {
+            return JetStreamError.UNAVAILABLE.toProto(); // only one query thread may wait
+        }
         try {
             TimeUnit.NANOSECONDS.sleep(earliestNanos - System.nanoTime());
             transferWhenReady(transferee.get());
@@ -129,6 +134,8 @@ final class RaftGroupInfo {
         } catch (IOException e) {
             log.info("the leadership transfer that a JetStream client has requested has failed: {}", e.getMessage());
             return JetStreamError.UNAVAILABLE.toProto();
+        } finally {
+            isSteppingDown.set(false);
         }
     }
 
