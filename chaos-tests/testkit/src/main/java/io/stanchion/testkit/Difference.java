@@ -618,19 +618,18 @@ public enum Difference {
 
     MQTT_STREAMS(
             Area.MQTT,
-            "Keeps sessions and retained messages in streams that clients can change.",
-            "Has [two streams](mqtt.md#operation) of another format, which only the server writes. An import copies neither sessions nor"
-                    + " retained messages.",
+            "Keeps sessions and retained messages in streams that clients can change, source, back up and restore.",
+            "Has [two streams](mqtt.md#operation) of another format, which only the server writes. An import [converts the old streams](stream-transfer.md#mqtt); a restore does not, and nothing converts them back.",
             "A client must not forge the session of another user."),
     MQTT_OVER_LINKS(
             Area.MQTT,
             "Shares sessions between the clusters of a super-cluster, and can keep them in the `js_domain` of another server.",
-            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A leaf node needs its own JetStream.",
+            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A device that changes its cluster starts without its subscriptions and backlog, and the node logs that. A leaf node with MQTT does not start without its own JetStream.",
             "A session is stored through the log of its cluster."),
     MQTT_LINK_SUBJECTS(
             Area.MQTT,
-            "Lets NATS clients read and publish the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>`. They also carry denied subjects over a leaf link.",
-            "Exchanges them only with linked servers, and applies the deny lists of a leaf link and all lists of a route to the subject behind the prefix.",
+            "Treats the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>` like other messages, so they can carry denied subjects.",
+            "[Applies permissions](mqtt.md#other-accounts-and-nats-clients) to the subject behind the prefix too. Only subscribers of the same account that name the prefix get copies. A reply, a delivery or a republished message is no copy.",
             "The copies would be a way around permissions."),
     MQTT_RETAINED_BEFORE_FIRST_CLIENT(
             Area.MQTT,
@@ -642,11 +641,6 @@ public enum Difference {
             "Gives a session to any user who names its client ID.",
             "Gives another user with permissions [a separate session](mqtt.md#logins), unless its `client_ids` name the ID.",
             "A client ID is no secret."),
-    MQTT_QOS_THROUGH_SERVICE_IMPORT(
-            Area.MQTT,
-            "Can keep the QoS of a message that a service import brings to another account.",
-            "Delivers it there with QoS 0.",
-            "The message is stored for the sessions of its own account."),
     MQTT_QOS2_AT_PUBLISH(
             Area.MQTT,
             "Passes a message with QoS 2 on at its PUBREL.",
@@ -659,8 +653,8 @@ public enum Difference {
             "A will reaches the same subscribers as other messages on its topic."),
     MQTT_IMPORTED_MESSAGE(
             Area.MQTT,
-            "Gives a subscription with QoS 1 or 2 no message of such a QoS that an import brings, or that comes from a link mapped or without its copy.",
-            "Delivers the message with QoS 0.",
+            "Gives a subscription with QoS 1 or 2 no message of such a QoS that an import or a link brings without its copy, or that comes from a link mapped.",
+            "Delivers the message with QoS 0, and after a service import with its own QoS.",
             "A higher QoS must not lose more messages than QoS 0."),
     MQTT_PARENT_FILTER(
             Area.MQTT,
@@ -670,8 +664,8 @@ public enum Difference {
     MQTT_HEADERS(
             Area.MQTT,
             "Shows NATS subscribers the header `Nmqtt-Pub`.",
-            "Adds `Nmqtt-Stored` with QoS 1 and 2, and `Nats-Msg-Id` with QoS 2.",
-            "Sessions and streams recognize duplicates by them."),
+            "Adds `Nmqtt-Stored` with QoS 1 and 2, and `Nmqtt-Id` with QoS 2.",
+            "Sessions and streams recognize duplicates by them. A stream drops only a repeat with the same ID, subject and payload."),
     MQTT_SPARKPLUG(
             Area.MQTT,
             "Replaces the timestamp in the NDEATH and DDEATH messages of Sparkplug B. Ignores the retain flag of NBIRTH and DBIRTH.",

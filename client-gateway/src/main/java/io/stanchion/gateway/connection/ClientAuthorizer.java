@@ -2,6 +2,7 @@ package io.stanchion.gateway.connection;
 
 import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
@@ -149,7 +150,7 @@ public final class ClientAuthorizer {
     private boolean isPermitted(Subject subject) {
         Boolean isPermitted = mayPublish.get(subject);
         if (isPermitted == null) {
-            isPermitted = permissions.publish().permits(subject);
+            isPermitted = MqttLinkSubjects.isPermitted(permissions.publish(), subject, null);
             if (subject.length() <= REMEMBERED_LENGTH_MAX) {
                 mayPublish.put(subject, isPermitted);
             }
@@ -219,7 +220,8 @@ public final class ClientAuthorizer {
     }
 
     public boolean maySubscribe(Subject pattern, @Nullable Subject group) {
-        return permissions.subscribe().permits(pattern, group) || (group == null && isStreamingInbox(pattern));
+        return MqttLinkSubjects.isPermitted(permissions.subscribe(), pattern, group)
+                || (group == null && isStreamingInbox(pattern));
     }
 
     private boolean isStreamingInbox(Subject pattern) {
@@ -242,6 +244,9 @@ public final class ClientAuthorizer {
             return Message::isForStreamingUser;
         }
         SubjectRules rules = permissions.subscribe();
+        if (MqttLinkSubjects.contains(pattern) && !permissions.areAll()) {
+            return message -> MqttLinkSubjects.isPermitted(rules, message.subject(), group);
+        }
         return rules.deny().isEmpty() || pattern.isLiteral()
                 ? null
                 : message -> !rules.denies(message.subject(), group);

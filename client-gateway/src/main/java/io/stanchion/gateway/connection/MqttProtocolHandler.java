@@ -23,13 +23,13 @@ import io.stanchion.gateway.mqtt.InboundMessages;
 import io.stanchion.gateway.mqtt.MqttOptions;
 import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.mqtt.MqttSession;
+import io.stanchion.gateway.mqtt.MqttStreamFormat;
 import io.stanchion.gateway.mqtt.Packets;
 import io.stanchion.gateway.mqtt.SessionClaim;
 import io.stanchion.gateway.mqtt.SessionSubscriptions;
 import io.stanchion.gateway.mqtt.Topics;
 import io.stanchion.gateway.wire.Credentials;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the packets of one MQTT client, and passes them to its login and its session. Owned by the connection's event loop. */
@@ -37,10 +37,10 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     private static final int FILTERS_PER_PACKET_MAX = 1024;
 
     /** A client ID is a token of a subject. */
-    private static final Pattern CLIENT_ID = Pattern.compile("[^\\s.*>]{1,256}");
 
     // The return codes of CONNACK
     private static final int BAD_PROTOCOL_VERSION = 1;
+
     private static final int BAD_CLIENT_ID = 2;
     private static final int UNAVAILABLE = 3;
     private static final int BAD_USER = 4;
@@ -186,7 +186,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
             violation("CONNECT has a password, but no user name");
         } else if (flags.willQos() == 2 && options.rejectsQos2Publish()) {
             refuse(QOS_2_WILL_REJECTED, "the will has QoS 2, which reject_qos2_publish forbids");
-        } else if (!CLIENT_ID.matcher(clientId).matches()) {
+        } else if (!MqttStreamFormat.isClientId(clientId)) {
             refuse(BAD_CLIENT_ID, "a client ID needs 1 to 256 characters, without white space and any of . * >");
         } else if (flags.hasUserName() && fields.userName().isEmpty()) {
             refuse(BAD_USER, "the user name is empty");

@@ -1,13 +1,16 @@
 package io.stanchion.gateway.core;
 
+import io.netty.buffer.ByteBuf;
 import io.stanchion.proto.HeaderBlock;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subjects on which linked servers exchange the MQTT messages that each of them stores. Permissions name the subject behind the prefix. So no
- * client receives such a copy, and no link receives what a client publishes there.
+ * The subjects on which linked servers and accounts exchange copies of the MQTT messages that each of them stores. Permissions name the subject
+ * behind the prefix, so they apply to that subject too.
  */
 public final class MqttLinkSubjects {
     /** For messages with QoS 1 or 2. */
@@ -24,7 +27,20 @@ public final class MqttLinkSubjects {
     /** The QoS follows. */
     public static final String HEADER_START = "NATS/1.0\r\nNmqtt-Pub:";
 
+    /** Names one publish with QoS 2. As {@code Nats-Msg-Id}, it would make a stream drop each message that is derived from this one. */
+    public static final String ID_HEADER = "Nmqtt-Id";
+
+    /** The first part of {@link #STORED_HEADER} after a service import. */
+    public static final String IMPORTED = "+";
+
+    private static final Subject ROOT = Subject.of("$MQTT.");
+
     private MqttLinkSubjects() {}
+
+    /** Whether a pattern names the first token of these subjects. A wildcard there may cover them by accident. */
+    public static boolean areNamedBy(Subject pattern) {
+        return pattern.startsWith(ROOT);
+    }
 
     public static boolean contains(Subject subject) {
         return subject.length() > 0
@@ -41,8 +57,76 @@ public final class MqttLinkSubjects {
         return Subject.copyOf(subject.array(), start, subject.length() - start);
     }
 
-    public static boolean isFromThisCluster(Message message) {
-        return SENDER.equals(message.sender());
+    /** Like {@link SubjectRules#permits}. For a copy, the subject behind the prefix must be permitted too, or be allowed together with the prefix. */
+    public static boolean isPermitted(SubjectRules rules, Subject subject, @Nullable Subject group) {
+        Subject published = publishedIn(subject);
+        List<SubjectRules.Entry> allow = rules.allow();
+        if (!rules.permits(subject, group)) {
+            return false;
+        } else if (published == null) {
+            return true;
+        }
+        return !rules.denies(published, group)
+                && (allow == null
+                        || rules.allows(published, group)
+                        || allow.stream()
+                                .anyMatch(entry -> contains(entry.pattern())
+                                        && entry.pattern().covers(subject)));
+    }
+
+    /** Whether a message on one of these subjects counts as a copy. A reply or a delivery does not, because any user can choose its subject. */
+    public static boolean isCopy(Subject subject, @Nullable PublishingClient sender) {
+        if (sender instanceof CrossAccountSender foreign) {
+            return !foreign.importer().isEmpty() && !(foreign.client() instanceof ServerSender);
+        } else if (sender instanceof PublishingClient.Remote) {
+            return sender.user().equals(SENDER.user());
+        }
+        return sender instanceof LinkAsSender
+                || (sender != null && isPermitted(sender.permissions().publish(), subject, null));
+    }
+
+    /** The QoS as a server writes it into the headers; 0 if they have none. */
+    public static int qosOf(HeaderBlock headers) {
+        String block = headers.toString();
+        if (block.startsWith(HEADER_START + "2")) {
+            return 2;
+        }
+        return block.startsWith(HEADER_START + "1") ? 1 : 0;
+    }
+
+    /** Whether a copy accompanies the message with these headers. nats-server adds no header, and always sends a copy. */
+    public static boolean hasCopy(HeaderBlock headers, Subject subject) {
+        String[] marks = headers.text(STORED_HEADER).split("\\.", -1);
+        return marks[0].isEmpty() || (marks.length == 3 && marks[1].equals(checksum(subject)));
+    }
+
+    /** The ID by which a stream recognizes the repeat of a publish with QoS 2; empty for other messages. */
+    public static String messageIdOf(Message message, HeaderBlock headers) {
+        String id = message.reply() == null && qosOf(headers) == 2 ? headers.text(ID_HEADER) : "";
+        if (id.isEmpty()) {
+            return "";
+        }
+        ByteBuf content = message.content();
+        return id + "."
+                + checksum(
+                        message.subject(),
+                        content.nioBuffers(
+                                content.readerIndex() + message.headerBytes(),
+                                content.readableBytes() - message.headerBytes()));
+    }
+
+    public static String checksum(Subject subject, ByteBuffer... more) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(subject.array());
+        for (ByteBuffer part : more) {
+            checksum.update(part);
+        }
+        return Long.toHexString(checksum.getValue());
+    }
+
+    /** @param messageId empty for none */
+    public static String headersOfCopy(int qos, String messageId) {
+        return HEADER_START + qos + (messageId.isEmpty() ? "" : "\r\nNats-Msg-Id:" + messageId) + "\r\n\r\n";
     }
 
     /** The subject of the copy, if an MQTT client has published this message with QoS 1 or 2; otherwise null. */
@@ -68,9 +152,18 @@ public final class MqttLinkSubjects {
     public static HeaderBlock headersWithoutCopy(Message message) {
         HeaderBlock headers = message.headers();
         String origin = headers.text(STORED_HEADER).split("\\.", -1)[0];
+        return withMark(headers, origin.isEmpty() ? "-" : origin);
+    }
+
+    /** The headers for a message whose copy has passed a service import too. */
+    public static HeaderBlock headersWithImportedCopy(Message message) {
+        return withMark(message.headers(), IMPORTED + "." + checksum(message.subject()) + ".-");
+    }
+
+    private static HeaderBlock withMark(HeaderBlock headers, String mark) {
         List<String> lines =
                 new ArrayList<>(headers.without(STORED_HEADER + ":").lines());
-        lines.add(Math.min(1, lines.size()), STORED_HEADER + ":" + (origin.isEmpty() ? "-" : origin));
+        lines.add(Math.min(1, lines.size()), STORED_HEADER + ":" + mark);
         return headers.withOnly(lines);
     }
 }

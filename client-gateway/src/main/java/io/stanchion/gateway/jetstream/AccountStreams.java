@@ -1,6 +1,8 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -8,8 +10,11 @@ import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.gateway.service.StreamLog;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -24,6 +29,27 @@ record AccountStreams(JetStreamContext context, ApiResponseSender responses, Pre
     @Override
     public Router router() {
         return context.router();
+    }
+
+    @Override
+    public AccountSubscriptions subscriptions() {
+        return context.subscriptions();
+    }
+
+    @Override
+    public void answer(Message published, String stream, CompletableFuture<Long> sequence) {
+        ReplyAddress to = ReplyAddress.of(published);
+        if (to != null) {
+            JetStreamPubAckEncoder acks =
+                    new JetStreamPubAckEncoder(stream, context.settings().get().getDomain());
+            var unused = sequence.whenComplete((stored, failure) -> responses.send(
+                    to,
+                    failure == null
+                            ? acks.stored(stored, "")
+                            : acks.refused(JetStreamError.STORE_FAILED.with(
+                                    String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure)
+                                            .getMessage())))));
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
@@ -33,7 +34,11 @@ final class PublishHeaders {
                 headers.has(SourceHeaders.NAME) && !ServerSender.isOriginOf(message),
                 JetStreamError.SOURCE_HEADER_NOT_ALLOWED);
         PublishConditions.Builder conditions = PublishConditions.newBuilder();
-        boolean isAnySet = false;
+        String mqttId = MqttLinkSubjects.messageIdOf(message, headers);
+        boolean isAnySet = !mqttId.isEmpty();
+        if (isAnySet) {
+            conditions.setMessageId(ByteString.copyFromUtf8(mqttId));
+        }
         for (var header : headers.firstValues("Nats-").entrySet()) {
             isAnySet |= !header.getValue().isEmpty() && read(header.getKey(), header.getValue(), stream, conditions);
         }

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.proto.StreamRecordCursor;
@@ -26,7 +27,6 @@ public record ApplicationMessage(
         int qos,
         boolean retain,
         @Nullable ByteBuf largePayload) {
-    /** As in nats-server, this header tells NATS subscribers the QoS. */
     private static final String PREFIX = "$MQTT.msgs.";
 
     private static final Subject PREFIX_BYTES = Subject.of(PREFIX);
@@ -58,6 +58,13 @@ public record ApplicationMessage(
         ByteBuf content = message.content();
         return content.slice(
                 content.readerIndex() + message.headerBytes(), content.readableBytes() - message.headerBytes());
+    }
+
+    /** Of the subject and the payload. */
+    String checksum() {
+        return largePayload == null
+                ? MqttLinkSubjects.checksum(subject, payload.asReadOnlyByteBuffer())
+                : MqttLinkSubjects.checksum(subject, largePayload.nioBuffers());
     }
 
     int payloadBytes() {
@@ -129,10 +136,15 @@ public record ApplicationMessage(
     }
 
     ByteString toRecord() {
-        return StreamRecordCursor.of(
-                ByteString.copyFromUtf8(PREFIX + subject + SUFFIX),
-                ByteString.copyFromUtf8(HEADER_START + qos + "\r\n\r\n"),
-                payload);
+        return StreamRecordCursor.of(storedSubject(), storedHeaders(), payload);
+    }
+
+    ByteString storedSubject() {
+        return ByteString.copyFromUtf8(PREFIX + subject + SUFFIX);
+    }
+
+    ByteString storedHeaders() {
+        return ByteString.copyFromUtf8(MqttLinkSubjects.headersOfCopy(qos, ""));
     }
 
     /** With its topic and its entry in a queue. A large payload has reserved its own memory. */

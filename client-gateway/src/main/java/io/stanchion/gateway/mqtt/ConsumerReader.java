@@ -118,14 +118,11 @@ final class ConsumerReader {
     }
 
     private CompletableFuture<Boolean> configure(PutConsumerProto.Action action) {
-        ConsumerConfig.Builder config = ConsumerConfig.newBuilder()
-                .setDescription(clientId)
-                .setFilterSubject(ApplicationMessage.storedPattern(subscription.pattern))
-                .setDeliverPolicy(ConsumerConfig.DeliverPolicy.DELIVER_NEW)
+        ConsumerConfig.Builder config = MqttStreamFormat.consumer(name, clientId, subscription.pattern)
                 .setAckWaitNanos(context.options.ackWait().toNanos())
                 .setMaxAckPending(window)
                 .setInactiveThresholdNanos(context.options.inactiveThreshold().toNanos());
-        return context.store.putConsumer(name, config, recipient, action);
+        return context.store.putConsumer(config, recipient, action);
     }
 
     /** Starts reading a consumer that has delivered nothing. Has no effect later. */

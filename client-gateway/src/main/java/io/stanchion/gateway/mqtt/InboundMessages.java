@@ -74,8 +74,7 @@ public final class InboundMessages {
                 return;
             }
             // A client repeats its messages in order. So if the commit fails, the repeat gets the same ID.
-            String messageId = sessionId + "." + (receivedTotal + 1) + "." + packetId + "."
-                    + (message.largePayload() == null ? message.payload().hashCode() : message.payloadBytes());
+            String messageId = sessionId + "." + (receivedTotal + 1) + "." + packetId + "." + message.checksum();
             route(message, messageId);
             if (message.largePayload() == null) {
                 remember(packetId);

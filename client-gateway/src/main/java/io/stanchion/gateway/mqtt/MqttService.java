@@ -67,7 +67,7 @@ public final class MqttService {
     }
 
     /**
-     * Asks linked servers for the messages that the account stores. To be called when its JetStream or its streams have changed.
+     * Subscribes to the copies of the messages that the account stores. To be called when its JetStream or its streams have changed.
      *
      * @param options null if this node has no port for MQTT
      */
@@ -80,12 +80,11 @@ public final class MqttService {
                             || (options != null && prefix.equals(MqttLinkSubjects.RETAINED)))) {
                 linkInterests.computeIfAbsent(
                         key,
-                        added -> streams.router()
+                        added -> streams.subscriptions()
                                 .subscribe(
                                         Subject.of(prefix + ">"),
-                                        null,
-                                        SubscriptionScope.NODE,
-                                        new LinkedMessages(
+                                        SubscriptionScope.STREAM,
+                                        new IncomingCopies(
                                                 this, streams, options == null ? MqttOptions.DEFAULTS : options)));
             } else if (linkInterests.containsKey(key)) {
                 linkInterests.remove(key).close();

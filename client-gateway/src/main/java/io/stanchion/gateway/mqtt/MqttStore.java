@@ -40,7 +40,6 @@ import io.stanchion.proto.mqtt.WillRecord;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,12 +61,6 @@ final class MqttStore {
     static final String SESSIONS = InternalStreams.MQTT_SESSIONS;
 
     static final String RETAINED = InternalStreams.MQTT_RETAINED;
-
-    /** Never read. Its interest keeps the session records in the stream. */
-    private static final String KEEPER = "keep_sessions";
-
-    /** For the QoS 2 messages that are not stored together with their packet ID: large ones, and those of linked servers. */
-    private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 128 << 10;
@@ -114,43 +107,24 @@ final class MqttStore {
         return streams.newCharge(client);
     }
 
-    /** Keeps streams that exist. The streams have no subjects, so no client can publish into them. */
+    /** Keeps streams that exist. */
     CompletableFuture<?> createStreams(int replicas) {
-        StreamConfig common = StreamConfig.newBuilder()
-                .setMaxConsumers(-1)
-                .setMaxMsgs(-1)
-                .setMaxBytes(-1)
-                .setMaxMsgsPerSubject(-1)
-                .setMaxMsgSize(-1)
-                .setNumReplicas(replicas)
-                .build();
-        ConsumerConfig.Builder keeper = ConsumerConfig.newBuilder()
-                .setDescription("Keeps the MQTT sessions. Do not read or delete it.")
-                .setFilterSubject(StoredSession.PREFIX + "*")
-                .setAckWaitNanos(MqttOptions.DEFAULTS.ackWait().toNanos());
+        if (streams.hasStream(MqttStreamFormat.SESSIONS_OF_NATS_SERVER) && !streams.hasStream(SESSIONS)) {
+            warnings.write(
+                    "the MQTT clients of this cluster start without the sessions and retained messages in the streams of nats-server; only \"stanchion import\" converts them account={}",
+                    account());
+        }
         return CompletableFuture.allOf(
-                create(
-                        retained,
-                        common.toBuilder()
-                                .setDescription("Retained MQTT messages")
-                                .setMaxMsgsPerSubject(1)),
-                create(
-                        sessions,
-                        common.toBuilder()
-                                .setDescription("MQTT sessions and their messages")
-                                .setRetention(StreamConfig.Retention.INTEREST)
-                                .setDiscard(StreamConfig.Discard.NEW)
-                                .setDuplicateWindowNanos(DUPLICATE_WINDOW.toNanos())
-                                .setAllowAtomic(true)
-                                .setAllowRollup(true)),
-                putConsumer(KEEPER, keeper, PrivateSubscriber.CONNECTIONS, PutConsumerProto.Action.CREATE_OR_UPDATE));
+                create(retained, MqttStreamFormat.retainedStream(replicas)),
+                create(sessions, MqttStreamFormat.sessionStream(replicas)),
+                putConsumer(
+                        MqttStreamFormat.keeper(),
+                        PrivateSubscriber.CONNECTIONS,
+                        PutConsumerProto.Action.CREATE_OR_UPDATE));
     }
 
-    private CompletableFuture<?> create(StreamWrite.Target stream, StreamConfig.Builder config) {
-        return append(
-                stream.command().toBuilder()
-                        .setCreate(config.setName(stream.command().getName())),
-                JetStreamError.STREAM_NAME_IN_USE);
+    private CompletableFuture<?> create(StreamWrite.Target stream, StreamConfig config) {
+        return append(stream.command().toBuilder().setCreate(config), JetStreamError.STREAM_NAME_IN_USE);
     }
 
     // Messages
@@ -159,7 +133,7 @@ final class MqttStore {
         return store(message, "");
     }
 
-    CompletableFuture<?> store(ApplicationMessage message, String messageId) {
+    CompletableFuture<Long> store(ApplicationMessage message, String messageId) {
         return write(sessions, message, messageId);
     }
 
@@ -169,9 +143,11 @@ final class MqttStore {
     }
 
     /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
-    CompletableFuture<?> retain(ApplicationMessage message) {
+    CompletableFuture<Long> retain(ApplicationMessage message) {
         CompletableFuture<Long> stored = write(retained, message, "");
-        return message.payloadBytes() == 0 ? stored.thenCompose(sequence -> tryDelete(retained, sequence)) : stored;
+        return message.payloadBytes() == 0
+                ? stored.thenCompose(sequence -> tryDelete(retained, sequence).thenApply(done -> sequence))
+                : stored;
     }
 
     /** The next messages that match a pattern; none at the end. */
@@ -341,16 +317,11 @@ final class MqttStore {
 
     /** The result says whether the consumer is new. */
     CompletableFuture<Boolean> putConsumer(
-            String name, ConsumerConfig.Builder config, AuthorizedRecipient recipient, PutConsumerProto.Action action) {
-        config.setName(name)
-                .setDurableName(name)
-                .setDeliverSubject(deliverSubject(name))
-                .setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT)
-                .setMaxDeliver(-1);
+            ConsumerConfig.Builder config, AuthorizedRecipient recipient, PutConsumerProto.Action action) {
         PutConsumerProto.Builder put = PutConsumerProto.newBuilder()
                 .setAccount(account())
                 .setStream(SESSIONS)
-                .setName(name)
+                .setName(config.getName())
                 .setConfig(config)
                 .setAction(action)
                 .setRequester(recipient.toRequester());

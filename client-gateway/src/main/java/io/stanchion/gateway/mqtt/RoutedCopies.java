@@ -8,19 +8,20 @@ import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.ExportingClient;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 
 /**
- * Makes and recognizes the copies of an MQTT message that go through the router: one for subscribers, and others for the stores of linked servers.
+ * Makes and recognizes the copies of an MQTT message that go through the router: one for subscribers, and others for the stores of linked servers and other accounts.
  * Immutable.
  *
- * <p>A subscription with a consumer must ignore the copy of a stored message. But after an import or a republish, the copy is all that it gets. So a
- * header has a checksum of the cluster, the account and the subject under which the message is stored. If linked servers store the message too,
+ * <p>A subscription with a consumer must ignore the copy of a stored message. But after an import or a republish, the copy may be all that it gets. So a
+ * header has a checksum of the cluster, the account and the subject under which the message is stored. If others store the message too,
  * checksums of the subject and of the cluster follow. A link that does not carry the copy for the stores removes these two.
  */
 final class RoutedCopies {
@@ -33,8 +34,6 @@ final class RoutedCopies {
     /** The QoS and the checksums are the first headers. */
     private static final int MARKS_BYTES_MAX = 80;
 
-    private static final byte[] ANY_PLACE = {};
-
     private final Router router;
     private final byte[] place;
     private final String clusterMark;
@@ -42,22 +41,23 @@ final class RoutedCopies {
     RoutedCopies(Router router, String cluster, String account) {
         this.router = router;
         this.place = (cluster + " " + account + " ").getBytes(UTF_8);
-        this.clusterMark = "." + checksum(ANY_PLACE, Subject.of(cluster));
+        this.clusterMark = "." + MqttLinkSubjects.checksum(Subject.of(cluster));
     }
 
     /** @param messageId lets a stream recognize a repeat; empty for none */
     void route(ApplicationMessage message, String messageId, PublishingClient sender, Consumer<Message> subscribers) {
         Subject subject = message.subject();
         String start = MqttLinkSubjects.HEADER_START + message.qos() + "\r\n";
-        String end = (messageId.isEmpty() ? "" : MESSAGE_ID + ":" + messageId + "\r\n") + "\r\n";
+        String end = (messageId.isEmpty() ? "" : MqttLinkSubjects.ID_HEADER + ":" + messageId + "\r\n") + "\r\n";
         if (message.retain()) {
             tryShare(MqttLinkSubjects.RETAINED, retainedHeaders(message), message);
         }
         String mark = "";
         if (message.qos() > 0) {
-            boolean isShared = tryShare(MqttLinkSubjects.MESSAGES, start + end, message);
-            mark = MqttLinkSubjects.STORED_HEADER + ":" + checksum(place, subject)
-                    + (isShared ? "." + checksum(ANY_PLACE, subject) + clusterMark : "") + "\r\n";
+            boolean isShared = tryShare(
+                    MqttLinkSubjects.MESSAGES, MqttLinkSubjects.headersOfCopy(message.qos(), messageId), message);
+            mark = MqttLinkSubjects.STORED_HEADER + ":" + placeMark(subject)
+                    + (isShared ? "." + MqttLinkSubjects.checksum(subject) + clusterMark : "") + "\r\n";
         }
         lend(subject, start + mark + end, message, sender, copy -> {
             subscribers.accept(copy);
@@ -71,10 +71,9 @@ final class RoutedCopies {
                 + (message.payloadBytes() == 0 ? ":-" : ":") + (message.qos() << 1 | Packets.RETAIN) + "\r\n\r\n";
     }
 
-    /** A stream counts too, because a linked nats-server can keep its MQTT state in this cluster. */
     private boolean tryShare(Subject prefix, String headers, ApplicationMessage message) {
         Subject subject = Subject.of(prefix.toString() + message.subject());
-        return router.reachesLinkOrStream(subject)
+        return router.wantsMqttCopy(subject)
                 && lend(subject, headers, message, MqttLinkSubjects.SENDER, router::publishOrQueue);
     }
 
@@ -100,25 +99,22 @@ final class RoutedCopies {
         if (!qos.equals("1") && !qos.equals("2")) {
             return false;
         }
-        String[] marks = headers.text(MqttLinkSubjects.STORED_HEADER).split("\\.", -1);
+        String marks = headers.text(MqttLinkSubjects.STORED_HEADER);
+        String origin = marks.split("\\.", -1)[0];
         PublishingClient sender = message.sender();
-        if (marks[0].equals(checksum(place, message.subject()))) {
+        if (origin.equals(placeMark(message.subject()))) {
             return true;
-        } else if (sender == null
-                || sender instanceof ServerSender
-                || sender.login().equals(Login.FOREIGN)) {
+        } else if (sender == null || ServerSender.isOriginOf(message)) {
             return false;
+        } else if (sender instanceof ExportingClient exporting) {
+            return exporting.bringsMqttCopy(headers);
         }
-        return marks[0].isEmpty() // from nats-server, which always shares
-                || (marks.length == 3
-                        && marks[1].equals(checksum(ANY_PLACE, message.subject()))
-                        && !clusterMark.equals("." + marks[2]));
+        return (origin.equals(MqttLinkSubjects.IMPORTED) || !sender.login().equals(Login.FOREIGN))
+                && MqttLinkSubjects.hasCopy(headers, message.subject())
+                && !marks.endsWith(clusterMark);
     }
 
-    private static String checksum(byte[] place, Subject subject) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(place);
-        checksum.update(subject.array());
-        return Long.toHexString(checksum.getValue());
+    private String placeMark(Subject subject) {
+        return MqttLinkSubjects.checksum(subject, ByteBuffer.wrap(place));
     }
 }

@@ -2,11 +2,16 @@ package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.ChannelPermissions;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.mqtt.SessionSubscriptions.Fit;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.mqtt.SessionRecord;
@@ -16,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the session of a client ID for one connection, and releases it in the end. Owned by the connection's event loop.
@@ -24,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * not, a new version of the record fences it off.
  */
 public final class SessionClaim {
+    private static final Logger log = LoggerFactory.getLogger(SessionClaim.class);
+    private static final RateLimitedLogger notices = new RateLimitedLogger(log::info);
+
+    /** A linked server that has sessions subscribes to this pattern. */
+    private static final Subject ALL_COPIES = Subject.of(MqttLinkSubjects.MESSAGES + ">");
+
     /** The waits double, so the holder has about a second in total. */
     private static final long WAIT_MILLIS_MAX = 512;
 
@@ -96,9 +109,7 @@ public final class SessionClaim {
             if (isOwn || login.equals(Login.ANONYMOUS)) {
                 onFound(shared);
             } else {
-                read(
-                        StoredSession.keyOf(request.clientId, login.user()),
-                        separate -> onFound(choose(shared, separate)));
+                read(StoredSession.keyOf(request.clientId, login.user()), separate -> choose(shared, separate));
             }
         });
     }
@@ -111,18 +122,24 @@ public final class SessionClaim {
 
     /**
      * Knowing a client ID gives no right to the session of another user. But a refusal would let the first user of an ID lock all others out. So
-     * a user without that right gets a separate session, and so does a user whose limits the session exceeds.
+     * a user without that right gets a separate session, and so does a user whose limits the session exceeds. That choice is permanent, so a
+     * node that is short of memory refuses the connection instead.
      */
-    private StoredSession choose(StoredSession shared, StoredSession separate) {
+    private void choose(StoredSession shared, StoredSession separate) {
         if (separate.exists() || !mayUseClientId()) {
-            return separate;
-        } else if (!shared.exists() || (mayTakeOver() && fits(shared))) {
-            return shared;
+            onFound(separate);
+            return;
         }
-        context.client.warn(
-                "another user has a session with the client ID " + GoQuote.quote(request.clientId)
-                        + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
-        return separate;
+        switch (!shared.exists() || mayTakeOver() || mayAdopt(shared.record()) ? fitOf(shared) : Fit.NEVER) {
+            case NOW -> onFound(shared);
+            case LATER -> context.client.close(SessionException.outOfMemory());
+            case NEVER -> {
+                context.client.warn(
+                        "another user has a session with the client ID " + GoQuote.quote(request.clientId)
+                                + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
+                onFound(separate);
+            }
+        }
     }
 
     /** A user whose {@code client_ids} exclude the ID must not prepare a session that the rightful device would take over. */
@@ -138,8 +155,17 @@ public final class SessionClaim {
         return !client.login().isRestricted() || (assigned != null && assigned.assignClientId(request.clientId));
     }
 
-    private boolean fits(StoredSession found) {
-        return !resumes(found) || SessionSubscriptions.fit(context, found.record());
+    /** An imported session has no user yet. A user who may not have all its subscriptions cannot have made them, and would delete their backlog. */
+    private boolean mayAdopt(SessionRecord record) {
+        SubjectRules rules = context.client.publisher().permissions().subscribe();
+        return record.getImported()
+                && record.getFiltersList().stream()
+                        .allMatch(filter -> rules.permits(
+                                Subject.ofBytes(filter.getPattern().toByteArray())));
+    }
+
+    private Fit fitOf(StoredSession found) {
+        return resumes(found) ? SessionSubscriptions.fit(context, found.record()) : Fit.NOW;
     }
 
     private boolean resumes(StoredSession found) {
@@ -159,6 +185,12 @@ public final class SessionClaim {
     }
 
     private void take(StoredSession found) {
+        if (!found.exists() && !request.isClean && context.store.router().isAnnouncedByLink(ALL_COPIES)) {
+            notices.write(
+                    "an MQTT client starts a new session; if it has one in a linked cluster, its subscriptions and its backlog stay there account={} client={}",
+                    context.store.account(),
+                    GoQuote.quote(request.clientId));
+        }
         boolean isResumed = resumes(found);
         int lastPacketId = OutboundMessages.lastPacketIdAfter(found);
         SessionRecord record =
@@ -200,10 +232,10 @@ public final class SessionClaim {
 
     private SessionRecord claimed(SessionRecord.Builder record) {
         Login login = context.client.publisher().login();
-        if (!record.getUser().equals(login.user())) {
+        if (!record.getImported() && !record.getUser().equals(login.user())) {
             record.clearReceived(); // otherwise the former user could make new QoS 2 messages pass as repeats
         }
-        record.setConnection(connection).setUser(login.user()).clearWill();
+        record.setConnection(connection).setUser(login.user()).clearWill().clearImported();
         ApplicationMessage will = request.will;
         if (will != null) {
             record.setWill(WillRecord.newBuilder()

@@ -14,6 +14,7 @@ final class SessionContext {
     static final long RETRY_MILLIS = 50;
 
     private static final int BUFFERED_BYTES_MAX = 16 << 20;
+    private static final int MODEST_PARTS = 16;
 
     final MqttTransport client;
     final MqttStore store;
@@ -76,6 +77,11 @@ final class SessionContext {
     /** Reserves memory for subscriptions and packet IDs. */
     boolean tryGrow(long bytes) {
         return !isClosed && state.tryResize(state.bytes() + bytes);
+    }
+
+    /** Whether a session of this size lacks memory only while the whole node does. */
+    boolean isModest(long bytes) {
+        return bytes <= state.poolBytes() / MODEST_PARTS;
     }
 
     void shrink(long bytes) {

@@ -82,8 +82,15 @@ public final class SessionSubscriptions {
         return FILTER_BYTES + 2L * patternBytes;
     }
 
-    /** Whether the connection can have all subscriptions of the session, by their number and by their memory. */
-    static boolean fit(SessionContext context, SessionRecord record) {
+    /** Whether a connection can have all subscriptions of a session, by their number and by their memory. */
+    enum Fit {
+        NOW,
+        /** When the node has memory again. */
+        LATER,
+        NEVER
+    }
+
+    static Fit fit(SessionContext context, SessionRecord record) {
         long inRouter = record.getFiltersCount();
         long bytes = MqttSession.heapBytes(record);
         for (FilterRecord filter : record.getFiltersList()) {
@@ -95,11 +102,13 @@ public final class SessionSubscriptions {
                 bytes += context.client.subscriptionBytes(parent, parentSid(pattern));
             }
         }
-        if (inRouter > context.client.subscriptionsMax() || !context.tryGrow(bytes)) {
-            return false;
+        if (inRouter > context.client.subscriptionsMax()) {
+            return Fit.NEVER;
+        } else if (!context.tryGrow(bytes)) {
+            return context.isModest(bytes) ? Fit.LATER : Fit.NEVER;
         }
         context.shrink(bytes);
-        return true;
+        return Fit.NOW;
     }
 
     void addTo(SessionRecord.Builder record) {

@@ -58,7 +58,7 @@ record StoredSession(String key, long sequence, SessionRecord record) {
                 && ApplicationMessage.isQos(will.getQos());
     }
 
-    private static boolean isValid(FilterRecord filter) {
+    static boolean isValid(FilterRecord filter) {
         Subject pattern = Subject.ofBytes(filter.getPattern().toByteArray());
         return pattern.isOneArgument()
                 && pattern.isPattern()

@@ -1,10 +1,13 @@
 package io.stanchion.gateway.service;
 
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The JetStream of one account, for another protocol that keeps its state in streams. Thread-safe; no call blocks. */
@@ -12,6 +15,11 @@ public interface StreamAccess {
     String account();
 
     Router router();
+
+    AccountSubscriptions subscriptions();
+
+    /** Sends the PubAck of a stream with this name, or the failure, if the borrowed message has a reply subject. */
+    void answer(Message published, String stream, CompletableFuture<Long> sequence);
 
     StreamLog log();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
@@ -55,6 +56,18 @@ class MqttSessionTest {
         mqtt.subscriptionBytes = bytes;
 
         assertThat(mqtt.claim(PERSISTENT).getId().equals(mqtt.stored.getId())).isEqualTo(isTaken);
+    }
+
+    @Test
+    void shouldRefuseAnotherUserInsteadOfSeparatingItWhileTheNodeIsShortOfMemory() {
+        mqtt.user = "successor";
+        mqtt.subscriptionBytes = 1 << 20;
+        mqtt.memory.setAside(ClientMemoryQuota.forQueuedItems(60 << 20));
+
+        mqtt.open(PERSISTENT);
+
+        assertThat(mqtt.closedAs).isEqualTo(SessionException.Kind.UNAVAILABLE);
+        assertThat(mqtt.log.streamPublications).isEmpty();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -36,6 +37,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One connection to a stored session that subscribes to "a". The test answers for the log and the leader, and all runs on its thread. */
@@ -268,6 +270,14 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     public Router router() {
         return router;
     }
+
+    @Override
+    public AccountSubscriptions subscriptions() {
+        return new AccountSubscriptions(router);
+    }
+
+    @Override
+    public void answer(Message published, String stream, CompletableFuture<Long> sequence) {}
 
     @Override
     public StreamLog log() {

@@ -2,11 +2,13 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,13 @@ public final class ExportingClient implements CrossAccountSender {
     @SuppressWarnings("ReferenceEquality") // a client can publish equal messages
     public boolean isOfSamePublish(@Nullable PublishingClient other) {
         return other instanceof ExportingClient that && stream == that.stream && exported == that.exported;
+    }
+
+    /** Whether the importing account also gets the copy of this MQTT message, which has these headers. */
+    public boolean bringsMqttCopy(HeaderBlock headers) {
+        return !client().login().equals(Login.FOREIGN)
+                && MqttLinkSubjects.hasCopy(headers, exported.subject())
+                && stream.bringsMqttCopyOf(exported.subject());
     }
 
     @Override

@@ -4,22 +4,28 @@ import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
+import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Relay;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.trace.HeaderBlocks;
 import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.gateway.core.trace.TraceAware;
 import io.stanchion.gateway.wire.Json;
+import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -198,7 +204,11 @@ final class ImportedService implements Relay, TraceAware, AutoCloseable {
         if (request.headerBytes() > ChunkedBuffer.SMALL_BYTES_MAX) {
             return false; // rewriting them would take several times their size
         }
-        Subject subject = exporter.map(there.apply(request.subject()));
+        Subject exported = there.apply(request.subject());
+        if (MqttLinkSubjects.contains(exported) && !MqttLinkSubjects.areNamedBy(back.source())) {
+            return false; // no permission was checked for the subject behind the prefix
+        }
+        Subject subject = exporter.map(exported);
         boolean isOnBehalf = isOnBehalf(request, sender);
         if (subject == null || (isOnBehalf && JetStreamControlSubjects.contains(subject))) {
             return false;
@@ -221,10 +231,11 @@ final class ImportedService implements Relay, TraceAware, AutoCloseable {
         try {
             if (trace != null) {
                 isTaken = publishTraced(request, passedOn, trace);
+            } else if (ServerSender.isOriginOf(request)) {
+                isTaken = exporter.publishOrQueue(passedOn);
             } else {
-                isTaken = ServerSender.isOriginOf(request)
-                        ? exporter.publishOrQueue(passedOn)
-                        : exporter.publish(passedOn);
+                Subject mqttCopy = MqttLinkSubjects.copyOf(passedOn);
+                isTaken = mqttCopy == null ? exporter.publish(passedOn) : publishMqtt(request, passedOn, mqttCopy);
             }
         } finally {
             passedOn.content().release();
@@ -236,6 +247,45 @@ final class ImportedService implements Relay, TraceAware, AutoCloseable {
             }
         }
         return isTaken;
+    }
+
+    /** The exporter stores a message with QoS 1 or 2 for its MQTT sessions, so the message needs a copy there. */
+    private boolean publishMqtt(Message request, Message passedOn, Subject copy) {
+        HeaderBlock headers = request.headers();
+        int qos = MqttLinkSubjects.qosOf(headers);
+        boolean hasCopy = qos > 0
+                && ((MqttLinkSubjects.hasCopy(headers, request.subject()) && isCopyImported(request, copy))
+                        || publishWith(
+                                new HeaderBlock(MqttLinkSubjects.headersOfCopy(
+                                        qos, MqttLinkSubjects.messageIdOf(passedOn, headers))),
+                                passedOn.withSubjects(copy, null)));
+        return publishWith(
+                hasCopy
+                        ? MqttLinkSubjects.headersWithImportedCopy(passedOn)
+                        : MqttLinkSubjects.headersWithoutCopy(passedOn),
+                passedOn);
+    }
+
+    /** Whether a service import of the importer's own copy leads to this subject of the exporter. */
+    @SuppressWarnings("ReferenceEquality") // each account has one router
+    private boolean isCopyImported(Message request, Subject exported) {
+        Subject own = Subject.of(MqttLinkSubjects.MESSAGES.toString() + request.subject());
+        List<Subscriber> subscribers = new ArrayList<>();
+        importer.forEachPlain(own, subscribers::add);
+        return subscribers.stream()
+                .anyMatch(each -> each instanceof ImportedService other
+                        && other.exporter == exporter
+                        && MqttLinkSubjects.areNamedBy(other.back.target())
+                        && other.targetSubject(own).equals(exported));
+    }
+
+    private boolean publishWith(HeaderBlock headers, Message message) {
+        Message changed = HeaderBlocks.replace(message, headers);
+        try {
+            return exporter.publish(changed);
+        } finally {
+            changed.content().release();
+        }
     }
 
     private static boolean isOnBehalf(Message message, PublishingClient sender) {

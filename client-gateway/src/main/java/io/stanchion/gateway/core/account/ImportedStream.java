@@ -72,7 +72,8 @@ final class ImportedStream {
             Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         Subject exported = exportedPattern(pattern);
         if (exported == null
-                || (scope.isService() && !namesFirstToken())
+                || ((scope.isService() || (MqttLinkSubjects.contains(pattern) && !MqttLinkSubjects.contains(exported)))
+                        && !namesFirstToken())
                 || !admit(subscriber.receiver(), queueGroup)) {
             return null;
         }
@@ -89,11 +90,23 @@ final class ImportedStream {
         };
     }
 
-    /** An import of all subjects must not reach a service. An ack in the exporter would also settle a message of a consumer with the same name here. */
+    /**
+     * An import of all subjects must not reach a service. An ack in the exporter would also settle a message of a consumer with the same name here.
+     * Nor may it turn an ordinary subject into that of an MQTT copy.
+     */
     private boolean namesFirstToken() {
         Subject target = definition.mapping().target();
         int end = target.tokenEnd(0);
         return !target.isToken('*', 0, end) && !target.isToken('>', 0, end);
+    }
+
+    /** Whether an import of this account brings the copy of an MQTT message too, for the same local subject. */
+    @SuppressWarnings("ReferenceEquality") // each account has one router
+    boolean bringsMqttCopyOf(Subject exported) {
+        Subject copy = Subject.of(MqttLinkSubjects.MESSAGES.toString() + exported);
+        Subject local = Subject.of(MqttLinkSubjects.MESSAGES.toString() + localSubject(exported));
+        return importer.subscriptions().streams().stream()
+                .anyMatch(other -> other.exporter == exporter && copy.equals(other.exportedPattern(local)));
     }
 
     Import definition() {
@@ -198,7 +211,7 @@ final class ImportedStream {
         /** A stream checks the rights of the sender. It answers in this account, where the publisher listens only through a further import. */
         private Message forSubscriber(Message message) {
             if (scope == SubscriptionScope.CLUSTER) {
-                // The sender tells an MQTT session that its account has not stored the message.
+                // The sender tells an MQTT session whether its account has stored the message.
                 return message.sender() == null || MqttLinkSubjects.copyOf(message) == null
                         ? imported(message)
                         : imported(message).withSender(new ExportingClient(ImportedStream.this, message, null));

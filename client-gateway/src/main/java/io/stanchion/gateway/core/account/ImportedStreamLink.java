@@ -81,7 +81,7 @@ final class ImportedStreamLink implements LinkPeer {
         ExportFanOutLimiter.onExported(message, peer.receiver(), Math.max(1, queueGroups.size()));
         Message imported = stream.imported(message);
         Subject copy = MqttLinkSubjects.copyOf(imported);
-        if (copy == null || stream.definition().mapping().target().covers(copy)) {
+        if (copy == null || stream.bringsMqttCopyOf(message.subject())) {
             Backpressure.export(() -> peer.send(imported, queueGroups, ""));
             return;
         }

@@ -15,6 +15,10 @@ public final class MemoryCharge {
         return owner;
     }
 
+    public long poolBytes() {
+        return memory.maxBytes();
+    }
+
     public long bytes() {
         return bytes;
     }

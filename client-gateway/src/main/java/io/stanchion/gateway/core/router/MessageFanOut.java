@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.trace.MessageTrace;
+import io.stanchion.proto.Login;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -26,14 +27,15 @@ final class MessageFanOut {
     private final Message message;
     private final IngressOrigin origin;
     private final SubscriberSet interests;
+    private final boolean hasMqttSubject;
+    private final boolean isMqttCopy;
 
     private boolean reachesMesh;
     private boolean reachesLeavesOfPeers;
     private Message forSubscribers;
     private boolean reachesServices;
     private boolean reachesStreaming = true;
-    private boolean reachesLinks = true;
-    private boolean reachesClients = true;
+    private boolean reachesLinks;
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
     private @Nullable MessageTrace trace;
@@ -82,10 +84,10 @@ final class MessageFanOut {
         this.interests = interests;
         this.reachesMesh = ForwardingTable.allows(origin, IngressOrigin.MESH);
         this.forSubscribers = message;
-        if (MqttLinkSubjects.contains(message.subject())) {
-            reachesLinks = !origin.isClient() || MqttLinkSubjects.isFromThisCluster(message);
-            reachesClients = !reachesLinks;
-        }
+        this.hasMqttSubject = MqttLinkSubjects.contains(message.subject());
+        this.isMqttCopy =
+                hasMqttSubject && (!origin.isClient() || MqttLinkSubjects.isCopy(message.subject(), message.sender()));
+        this.reachesLinks = !hasMqttSubject || isMqttCopy;
     }
 
     /** Lets the services of this node see the message, too. */
@@ -244,14 +246,20 @@ final class MessageFanOut {
     private boolean offer(LocalInterest local) {
         SubscriptionScope scope = local.scope();
         return (scope == SubscriptionScope.CLUSTER || (reachesServices && ForwardingTable.allows(origin.hop(), scope)))
-                && (reachesClients || storesMqttCopies(local))
+                && (!hasMqttSubject || mayGetMqttSubject(local))
                 && (reachesStreaming || scope != SubscriptionScope.SERVICE)
                 && (trace == null ? local.deliver(forSubscribers) : local.trace(forSubscribers, trace));
     }
 
-    private static boolean storesMqttCopies(LocalInterest local) {
-        return (local.scope() == SubscriptionScope.NODE || local.scope() == SubscriptionScope.STREAM)
-                && MqttLinkSubjects.contains(local.pattern());
+    /** Permissions are checked for the subject behind the prefix only if a pattern names that prefix. Only a copy may pass an import. */
+    private boolean mayGetMqttSubject(LocalInterest local) {
+        boolean isForeign = local.login().equals(Login.FOREIGN);
+        if (local.scope() == SubscriptionScope.IMPORT) {
+            return isMqttCopy && MqttLinkSubjects.areNamedBy(local.pattern());
+        } else if (!isMqttCopy) {
+            return !isForeign;
+        }
+        return MqttLinkSubjects.contains(local.pattern()) && !(isForeign && local.scope() == SubscriptionScope.CLUSTER);
     }
 
     private boolean isReachable(LinkInterest interest) {

@@ -52,6 +52,8 @@ public final class Router implements MessageBus {
 
     private static final Subject CLIENTS_GROUP = Subject.of("_sys_");
 
+    private static final Subject ALL_SUBJECTS = Subject.of(">");
+
     private final InterestTable table;
     private final LimitCounters limitCounters;
     private final RoutedReplies replies;
@@ -485,10 +487,18 @@ public final class Router implements MessageBus {
                         || !found.links().members(queueGroup).isEmpty());
     }
 
-    /** Whether a link of any node, or a stream, has interest in this literal subject. */
-    public boolean reachesLinkOrStream(Subject subject) {
-        return mayMatch(
-                subject, found -> !found.links().isEmpty() || found.plain().hasStream());
+    /** Whether anybody but the MQTT store of this account may want the copy with this subject. A client that subscribes to everything gets none. */
+    public boolean wantsMqttCopy(Subject subject) {
+        SubscriberSet toAll = trie().at(ALL_SUBJECTS);
+        return mayMatch(subject, found -> {
+            int ownStores =
+                    found.plain().firstOnNode(local -> local.login().equals(MqttLinkSubjects.SENDER.login())) == null
+                            ? 0
+                            : 1;
+            return !found.links().isEmpty()
+                    || (!found.equals(toAll)
+                            && (found.plain().size() > ownStores || found.peers().length > 0 || found.hasGroups()));
+        });
     }
 
     /** Whether a link of this node or of another node has announced exactly this pattern. */

@@ -432,15 +432,24 @@ class RouterTest {
     }
 
     @Test
-    void shouldGiveAnMqttCopyOnlyToAStreamThatNamesItsPrefix() {
+    void shouldGiveAnMqttCopyOnlyToASubscriberThatNamesItsPrefix() {
         List<String> receivers = new ArrayList<>();
         for (String pattern : List.of("*.>", "*.msgs.>", "$MQTT.>", "$MQTT.msgs.>")) {
             router.subscribe(Subject.of(pattern), null, SubscriptionScope.STREAM, message -> receivers.add(pattern));
-            subscribe(pattern, null, message -> receivers.add("client"));
+            subscribe(pattern, null, message -> receivers.add("client " + pattern));
         }
 
         router.publish(message("$MQTT.msgs.a").withSender(MqttLinkSubjects.SENDER));
 
-        assertThat(receivers).containsExactly("$MQTT.msgs.>");
+        assertThat(receivers).containsExactlyInAnyOrder("$MQTT.msgs.>", "client $MQTT.msgs.>");
+    }
+
+    @Test
+    void shouldNeedNoMqttCopyForASubscriberToEverything() {
+        subscribe(">", null, message -> true);
+        assertThat(router.wantsMqttCopy(Subject.of("$MQTT.msgs.a"))).isFalse();
+
+        subscribe("$MQTT.msgs.*", null, message -> true);
+        assertThat(router.wantsMqttCopy(Subject.of("$MQTT.msgs.a"))).isTrue();
     }
 }

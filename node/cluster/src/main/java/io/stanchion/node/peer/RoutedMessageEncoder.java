@@ -95,11 +95,11 @@ final class RoutedMessageEncoder {
     static String userFor(Subject subject, PublishingClient sender) {
         if (subject.startsWith(SYSTEM_REQUEST) || subject.startsWith(MEMBER_REQUEST)) {
             return sender.user();
+        } else if (MqttLinkSubjects.contains(subject)) {
+            return MqttLinkSubjects.isCopy(subject, sender) ? MqttLinkSubjects.SENDER.user() : "";
         }
         Login login = sender.login();
-        return login.isAuthenticated() && (InboxPrefix.of(subject) != null || MqttLinkSubjects.contains(subject))
-                ? login.user()
-                : "";
+        return login.isAuthenticated() && InboxPrefix.of(subject) != null ? login.user() : "";
     }
 
     /** The memory of a pooled buffer is used again when the message was delivered here, so such a message is copied. */

@@ -11,7 +11,7 @@ record Excuse(Difference difference, Predicate<Case> cases, Pattern findings) {
     private static final String FEWER_PENDING = "(ADDS num_ack_pending [01]|LACKS num_ack_pending [1-9]) .*";
 
     private static final List<Excuse> ALL = List.of(
-            new Excuse(Difference.MQTT_HEADERS, each -> each.producer().isMqtt(), "ADDS (Nmqtt-Stored|Nats-Msg-Id):.*"),
+            new Excuse(Difference.MQTT_HEADERS, each -> each.producer().isMqtt(), "ADDS (Nmqtt-Stored|Nmqtt-Id):.*"),
             new Excuse(
                     Difference.MQTT_MAPPED_WILL,
                     each -> each.producer() == Producer.MQTT_WILL && each.sharing() == Sharing.MAPPING,

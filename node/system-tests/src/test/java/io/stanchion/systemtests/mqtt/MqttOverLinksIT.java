@@ -9,13 +9,11 @@ import static io.stanchion.testkit.RawMqttClient.PUBREL;
 import static io.stanchion.testkit.RawMqttClient.RETAIN;
 import static io.stanchion.testkit.RawMqttClient.WILL;
 import static io.stanchion.testkit.RawMqttClient.WILL_QOS_1;
-import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Nats;
-import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.stanchion.systemtests.fixture.LinkedCluster;
 import io.stanchion.systemtests.fixture.MqttTestBase;
@@ -67,8 +65,8 @@ class MqttOverLinksIT extends MqttTestBase {
             TestNode one = near.nodes().get(near.nodes().get(1).isLeader() ? 2 : 1);
             TestNode other = far.awaitLeader();
             checkBothWays(portOf(one), portOf(other));
-            checkClosedToClients(one, other);
-            checkClosedToClients(other, one);
+            checkCopiesOfClients(one, other);
+            checkCopiesOfClients(other, one);
             checkLarge(portOf(other), portOf(one));
             assertThat(near.faults()).isEmpty();
         }
@@ -200,19 +198,14 @@ class MqttOverLinksIT extends MqttTestBase {
         late.expect(root + "/r/marker=x q1");
     }
 
-    private void checkClosedToClients(TestNode from, TestNode to) throws Exception {
-        String topic = "closed" + topics++;
+    private void checkCopiesOfClients(TestNode from, TestNode to) throws Exception {
+        String topic = "copied" + topics++;
         RawMqttClient reader = subscribed(connect(portOf(to), CLEAN, ""), topic, 1);
         try (Connection remote = Nats.connect("nats://127.0.0.1:" + from.clientPort());
                 Connection local = Nats.connect("nats://127.0.0.1:" + to.clientPort())) {
             for (Connection client : List.of(remote, local)) {
-                client.publish("$MQTT.msgs." + topic, new Headers().add("Nmqtt-Pub", "1"), new byte[1]);
-                Subscription spy = client.subscribe("$MQTT.msgs.*");
-                client.flush(TIMEOUT);
-                publish(connect(portOf(from), CLEAN, ""), topic, "genuine", 0);
-                reader.expect(topic + "=genuine q1");
-                client.publish("$MQTT.msgs.marker", new byte[1]);
-                assertThat(spy.nextMessage(TIMEOUT).getSubject()).isEqualTo("$MQTT.msgs.marker");
+                client.publish("$MQTT.msgs." + topic, new Headers().add("Nmqtt-Pub", "1"), new byte[] {'x'});
+                reader.expect(topic + "=x q1");
             }
         }
     }

@@ -101,15 +101,23 @@ final class MqttSettings {
         if (!areOn(values)) {
             return;
         }
+        if (SuperClusterSettings.areOn(values)) {
+            errors.warn(
+                    values.locationOf(PORT),
+                    "mqtt: a session does not move between the clusters of a super-cluster; give each device the addresses of one cluster");
+        }
         String domain = values.get(DOMAIN);
         if (!JetStreamBlock.isOn(values)) {
             errors.add(
                     values.locationOf(PORT),
                     "mqtt",
-                    "MQTT clients keep their sessions in the JetStream of this cluster; add jetstream {}");
+                    "MQTT clients keep their sessions in the JetStream of this cluster; add jetstream {}"
+                            + (LeafSettings.areOn(values) ? " with a domain of its own, and remove js_domain" : ""));
         } else if (!domain.isEmpty() && !domain.equals(values.get(JetStreamBlock.DOMAIN))) {
             errors.add(
-                    values.locationOf(DOMAIN), DOMAIN.path(), "sessions cannot be stored in another domain; remove it");
+                    values.locationOf(DOMAIN),
+                    DOMAIN.path(),
+                    "sessions cannot be stored in another domain; remove it. Messages still cross leaf links");
         }
     }
 }
