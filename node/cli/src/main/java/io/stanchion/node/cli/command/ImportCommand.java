@@ -300,6 +300,9 @@ public final class ImportCommand extends BaseCommand implements Callable<Integer
     }
 
     private boolean moveStreams(SourceJetStream server) throws IOException, InterruptedException {
+        if (source.keepsMqttStreams()) {
+            server.keepMqttStreams();
+        }
         LiveImportPrinter table = new LiveImportPrinter(ImportKind.STREAMS, out(), err());
         if (isCheck) {
             return table.print(JetStreamImport.check(server), "Found");

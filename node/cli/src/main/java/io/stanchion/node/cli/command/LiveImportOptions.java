@@ -33,8 +33,16 @@ final class LiveImportOptions {
             "--skip-corrupt",
             "--encryption-key",
             "--not-encrypted");
-    private static final List<String> SERVER_OPTIONS =
-            List.of("--monitor", "--jetstream", "--finish", "--user", "--creds", "--nkey", "--tlsca", "--tlscert");
+    private static final List<String> SERVER_OPTIONS = List.of(
+            "--monitor",
+            "--jetstream",
+            "--keep-mqtt-streams",
+            "--finish",
+            "--user",
+            "--creds",
+            "--nkey",
+            "--tlsca",
+            "--tlscert");
 
     /** Maps the node setting that a file error names to the option of this command. */
     private static final Map<String, String> OPTIONS_BY_SETTING = Map.of(
@@ -63,6 +71,12 @@ final class LiveImportOptions {
             description =
                     "Moves the streams and consumers of JetStream. The default if no NATS Streaming is found there.")
     private boolean isJetStream;
+
+    @Option(
+            names = "--keep-mqtt-streams",
+            description =
+                    "Also moves the MQTT streams unchanged, for leaf nodes of nats-server that store sessions there.")
+    private boolean keepsMqttStreams;
 
     @Option(
             names = "--finish",
@@ -98,6 +112,10 @@ final class LiveImportOptions {
 
     @Option(names = "--tlskey", paramLabel = "FILE", description = "The key of that certificate.")
     private String keyFile = "";
+
+    boolean keepsMqttStreams() {
+        return keepsMqttStreams;
+    }
 
     boolean isGiven() {
         return !urls.isEmpty();

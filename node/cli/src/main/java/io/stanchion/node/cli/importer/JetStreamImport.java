@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Follows the streams and consumers of one account at a running nats-server. They stay staged until the move ends, so nothing here delivers,
@@ -42,6 +43,9 @@ public final class JetStreamImport extends ImportRounds {
     private final Set<String> reportedBusy = new TreeSet<>();
     private final Set<String> reportedInternal = new TreeSet<>();
     private List<String> clients = List.of();
+    private Map<String, SourceStream> mqttStreams = Map.of();
+    private List<MqttStreamImporter> mqttCopies = List.of();
+    private boolean isMqttCurrent;
 
     /** The streams that this import or an earlier one may have staged. */
     private final Set<String> known;
@@ -70,8 +74,12 @@ public final class JetStreamImport extends ImportRounds {
     /** What an import that begins and ends now would store, and which configurations it would refuse. */
     public static List<Result> check(SourceJetStream server) throws IOException, InterruptedException {
         List<Result> results = new ArrayList<>();
-        for (SourceStream stream : server.streams().values()) {
-            if (InternalStreams.contains(stream.name())) {
+        Map<String, SourceStream> listed = server.streams();
+        for (MqttConversion conversion : MqttConversion.of(server, listed)) {
+            results.add(conversion.check());
+        }
+        for (SourceStream stream : listed.values()) {
+            if (!server.isCopied(stream.name())) {
                 continue;
             }
             String failure = "";
@@ -103,7 +111,7 @@ public final class JetStreamImport extends ImportRounds {
     }
 
     /** The command has no effect on a stream that is not staged. */
-    private static CommandProto discardOf(TargetStreams target, String name) throws IOException {
+    static CommandProto discardOf(TargetStreams target, String name) throws IOException {
         LoadProto.Builder step = LoadProto.newBuilder()
                 .setStreamId(target.describe(name).getStreamId())
                 .setDiscard(DeleteStreamProto.getDefaultInstance());
@@ -122,15 +130,16 @@ public final class JetStreamImport extends ImportRounds {
         Map<String, SourceStream> listed = server.streams();
         for (String name :
                 listed.keySet().stream().filter(InternalStreams::contains).toList()) {
-            listed.remove(name);
             if (reportedInternal.add(name)) {
                 listener.onWarning(
                         name + " is not imported, because this cluster keeps its own MQTT state under that name");
             }
         }
+        onMqttListed(listed);
+        listed.keySet().removeIf(name -> !server.isCopied(name));
         for (String name :
                 known.stream().filter(each -> !listed.containsKey(each)).toList()) {
-            if (!server.isDeleted(name)) {
+            if (server.isCopied(name) && !server.isDeleted(name)) {
                 throw new SourceException("the old server has not listed stream " + name);
             }
             importBatcher.add(discardOf(target, name), 1, reply -> {});
@@ -159,6 +168,43 @@ public final class JetStreamImport extends ImportRounds {
         }
     }
 
+    private void onMqttListed(Map<String, SourceStream> listed) {
+        Map<String, SourceStream> streams = new TreeMap<>(listed);
+        streams.keySet().retainAll(MqttConversion.STREAMS);
+        if (!activityOf(streams).equals(activityOf(mqttStreams))) {
+            isMqttCurrent = false;
+            onUsed();
+        }
+        if (mqttStreams.isEmpty() && !streams.isEmpty() && !server.isCopied(MqttConversion.SESSIONS)) {
+            listener.onWarning(
+                    "the MQTT streams are converted for the clients of this cluster. If a leaf node that remains a nats-server keeps its sessions in them, add --keep-mqtt-streams");
+        }
+        mqttStreams = streams;
+    }
+
+    private static List<List<Object>> activityOf(Map<String, SourceStream> streams) {
+        return streams.values().stream().map(SourceStream::activity).toList();
+    }
+
+    /** The first conversion shows problems while the clients still use the old server. The next one waits until that server is idle. */
+    private void copyMqtt(boolean mayBeLast) throws IOException, InterruptedException {
+        if (isMqttCurrent || !(mayBeLast || mqttCopies.isEmpty())) {
+            return;
+        }
+        List<MqttStreamImporter> converted = new ArrayList<>();
+        for (MqttConversion conversion : MqttConversion.of(server, mqttStreams)) {
+            MqttStreamImporter copy = new MqttStreamImporter(conversion, target, importBatcher);
+            copy.copy();
+            converted.add(copy);
+            warnOnce(conversion.name(), copy.failure());
+            if (mqttCopies.isEmpty()) {
+                conversion.notes().forEach(note -> listener.onWarning(conversion.name() + ": " + note));
+            }
+        }
+        mqttCopies = converted;
+        isMqttCurrent = converted.stream().allMatch(copy -> copy.failure().isEmpty());
+    }
+
     @Override
     boolean copy(boolean mayBeLast) throws IOException, InterruptedException {
         long behind = copies.values().stream().filter(copy -> copy.lag() > 0).count();
@@ -167,9 +213,10 @@ public final class JetStreamImport extends ImportRounds {
             hasMore |= copy.getValue().copy(Math.max(TURN_NANOS_MIN, ROUND_NANOS / Math.max(1, behind)), mayBeLast);
             warnOnce(copy.getKey(), copy.getValue().failure());
         }
+        copyMqtt(mayBeLast);
         importBatcher.flush();
         listener.onProgress(
-                copies.size(),
+                copies.size() + mqttCopies.size(),
                 copies.values().stream().mapToLong(LiveStreamImporter::lag).sum(),
                 clients);
         return hasMore;
@@ -183,7 +230,11 @@ public final class JetStreamImport extends ImportRounds {
     /** If a stream has failed, all stay staged. Then the clients can return to the old server, and the import can continue later. */
     @Override
     List<Result> finish() throws IOException, InterruptedException {
-        if (copies.values().stream().allMatch(copy -> copy.failure().isEmpty())) {
+        if (isMqttCurrent
+                && copies.values().stream().allMatch(copy -> copy.failure().isEmpty())) {
+            for (MqttStreamImporter copy : mqttCopies) {
+                copy.finish();
+            }
             Map<String, SourceStream> earlier = listings.element();
             Map<String, Long> idleOrigins = new TreeMap<>();
             listings.getLast().forEach((name, stream) -> {
@@ -198,6 +249,9 @@ public final class JetStreamImport extends ImportRounds {
             }
             importBatcher.flush();
         }
-        return copies.values().stream().map(LiveStreamImporter::result).toList();
+        return Stream.concat(
+                        mqttCopies.stream().map(MqttStreamImporter::result),
+                        copies.values().stream().map(LiveStreamImporter::result))
+                .toList();
     }
 }

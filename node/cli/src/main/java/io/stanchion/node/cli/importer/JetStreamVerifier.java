@@ -9,49 +9,74 @@ import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the streams and consumers of a nats-server with those of the cluster, whether they are staged or not. It changes neither. */
 public final class JetStreamVerifier {
-    private final SourceStream source;
+    private final String name;
+    private final long first;
     private final TargetStreams target;
     private final List<String> named = new ArrayList<>();
     private long differences;
     private long messages;
     private int consumers;
 
-    private JetStreamVerifier(SourceStream source, TargetStreams target) {
-        this.source = source;
+    private interface OldMessages {
+        @Nullable
+        StoredMessage next() throws IOException, InterruptedException;
+    }
+
+    private interface OldPart<T> {
+        T read() throws IOException;
+    }
+
+    private JetStreamVerifier(String name, long first, TargetStreams target) {
+        this.name = name;
+        this.first = first;
         this.target = target;
     }
 
     /** @param results receives each stream's result as soon as the stream is compared */
     public static void compare(SourceJetStream server, TargetStreams target, Consumer<ImportVerifier.Result> results)
             throws IOException, InterruptedException {
-        for (SourceStream stream : server.streams().values()) {
-            results.accept(new JetStreamVerifier(stream, target).compare(server));
+        Map<String, SourceStream> listed = server.streams();
+        for (MqttConversion old : MqttConversion.of(server, listed)) {
+            results.accept(
+                    new JetStreamVerifier(old.name(), 1, target).compareWith(old::config, old::next, old::consumers));
+        }
+        for (SourceStream old : listed.values()) {
+            if (server.isCopied(old.name())) {
+                results.accept(new JetStreamVerifier(old.name(), old.first(), target)
+                        .compareWith(
+                                () -> old.config(target.settings()),
+                                new SourceStreamReader(server, old.name(), 1, old.last())::next,
+                                () -> old.consumers(target.settings()).values()));
+            }
         }
     }
 
-    private ImportVerifier.Result compare(SourceJetStream server) throws IOException, InterruptedException {
-        ExportPage here = target.describe(source.name());
+    private ImportVerifier.Result compareWith(
+            OldPart<StreamConfig> config, OldMessages reader, OldPart<Collection<ExportedConsumer>> oldConsumers)
+            throws IOException, InterruptedException {
+        ExportPage here = target.describe(name);
         if (here.getStreamId() == 0) {
             differ("the stream is missing here");
         } else {
-            if (!here.getInfo().getConfig().equals(source.config(target.settings()))) {
+            if (!here.getInfo().getConfig().equals(config.read())) {
                 differ("the configuration differs");
             }
-            compareMessages(new SourceStreamReader(server, source.name(), 1, source.last()), here);
-            compareConsumers(target.consumers(here.getStreamId()));
+            compareMessages(reader, here);
+            compareConsumers(oldConsumers.read(), target.consumers(here.getStreamId()));
         }
-        return new ImportVerifier.Result(source.name(), messages, consumers, differences, named, List.of());
+        return new ImportVerifier.Result(name, messages, consumers, differences, named, List.of());
     }
 
-    private void compareMessages(SourceStreamReader reader, ExportPage stream)
-            throws IOException, InterruptedException {
+    private void compareMessages(OldMessages reader, ExportPage stream) throws IOException, InterruptedException {
         StoredMessage old = reader.next();
         for (long from = 1; from != 0; ) {
             ExportPage page = target.messages(stream.getStreamId(), from);
@@ -97,8 +122,8 @@ public final class JetStreamVerifier {
                 && (headers.has(TimerHeaders.SCHEDULER) || headers.has(TimerHeaders.MARKER_REASON));
     }
 
-    private void compareConsumers(Map<String, ExportedConsumer> here) throws IOException {
-        for (ExportedConsumer old : source.consumers(target.settings()).values()) {
+    private void compareConsumers(Collection<ExportedConsumer> there, Map<String, ExportedConsumer> here) {
+        for (ExportedConsumer old : there) {
             ExportedConsumer found = here.remove(old.getName());
             if (found == null) {
                 onUnmatchedConsumer(old, "is missing here");
@@ -116,7 +141,7 @@ public final class JetStreamVerifier {
     }
 
     private long nextOf(ExportedConsumer consumer) {
-        return Math.max(source.first(), LoadLimits.ackFloorOf(consumer) + 1);
+        return Math.max(first, LoadLimits.ackFloorOf(consumer) + 1);
     }
 
     /** An ephemeral consumer may have expired. */

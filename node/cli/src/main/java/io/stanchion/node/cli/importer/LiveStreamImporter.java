@@ -3,18 +3,12 @@ package io.stanchion.node.cli.importer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.gateway.jetstream.LoadCommandBuilder;
 import io.stanchion.node.oldstore.ImportBatcher;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ExportedConsumer;
 import io.stanchion.proto.jetstream.SourcePosition;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.proto.jetstream.StreamState;
 import io.stanchion.proto.stream.LoadProto;
 import io.stanchion.proto.stream.StreamCommand;
-import io.stanchion.proto.stream.StreamReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,28 +18,20 @@ import org.jspecify.annotations.Nullable;
  * Keeps a staged stream equal to its stream at the old server. Each message that the old server still has up to the last copied sequence is
  * here too. So equal counts mean equal messages, and the gaps are only read if the counts differ.
  */
-final class LiveStreamImporter {
+final class LiveStreamImporter extends StreamLoader {
     /** A stream with more deleted sequences is read again instead, because the server lists each of them in one response. */
     private static final int LISTED_GAPS_MAX = 500_000;
 
     /** While clients use the old server, reading the gaps takes at most this part of the time. */
     private static final int GAPS_TIME_PARTS = 10;
 
-    /** The work of a step without messages, in messages. */
-    private static final int STEP_WEIGHT = 32;
-
     private final SourceJetStream server;
-    private final TargetStreams target;
-    private final ImportBatcher batcher;
     private SourceStream source;
 
     /** Null if the log must be asked how far the stream is copied. */
     private @Nullable LoadCommandBuilder commands;
 
     private StreamCommand begin = StreamCommand.getDefaultInstance();
-
-    /** The last reply of the log. */
-    private StreamReply stored = StreamReply.getDefaultInstance();
 
     private Map<String, ExportedConsumer> consumers = Map.of();
 
@@ -57,13 +43,11 @@ final class LiveStreamImporter {
 
     private long gapsDueNanos = System.nanoTime();
     private boolean hasRestarted;
-    private String failure = "";
 
     LiveStreamImporter(SourceStream source, SourceJetStream server, TargetStreams target, ImportBatcher batcher) {
+        super(target, batcher);
         this.source = source;
         this.server = server;
-        this.target = target;
-        this.batcher = batcher;
     }
 
     /** Returns whether a client has used the stream since the last listing. */
@@ -75,10 +59,6 @@ final class LiveStreamImporter {
 
     long lag() {
         return Math.max(0, Math.min(source.messages(), source.last() - copiedUntil));
-    }
-
-    String failure() {
-        return failure;
     }
 
     boolean isSettled() {
@@ -131,31 +111,20 @@ final class LiveStreamImporter {
 
     /** Stages the stream or updates its configuration, if necessary. Returns null after a failure, and if an earlier import has finished it. */
     private @Nullable LoadCommandBuilder begin(StreamConfig config) throws IOException, InterruptedException {
-        StreamCommand wanted = StreamCommand.newBuilder()
-                .setAccount(target.account())
-                .setName(source.name())
-                .setLoad(LoadProto.newBuilder()
-                        .setBegin(
-                                LoadProto.Begin.newBuilder().setConfig(config).setCreatedNanos(source.createdNanos())))
-                .build();
+        StreamCommand wanted = beginOf(config, source.createdNanos());
         if (commands != null && wanted.equals(begin)) {
             return commands;
         }
         commands = null;
         begin = wanted;
-        batcher.add(
-                CommandProto.newBuilder().setStream(begin).build(),
-                STEP_WEIGHT,
-                reply -> onReply("", reply, LoadCommandBuilder.errorOf(reply)));
-        batcher.flush();
+        stage(begin);
         if (!failure.isEmpty()) {
             return null;
         } else if (stored.getExisted()) {
             copiedUntil = stored.getLoadedUntil();
             complete = source;
             if (copiedUntil != source.last() && source.hasPublishers()) {
-                fail("its move has ended at sequence " + copiedUntil + ", but the old server is at " + source.last()
-                        + " now. To move it again, delete it here with \"stanchion delete-stream\"");
+                failAsEnded(source.last());
             }
             return null;
         }
@@ -195,14 +164,6 @@ final class LiveStreamImporter {
             throw e;
         }
         commit(load);
-    }
-
-    private void add(StoredMessage message, LoadCommandBuilder load) {
-        try {
-            load.addMessage(message);
-        } catch (IOException e) {
-            fail(e.getMessage() + "; delete it at the old server");
-        }
     }
 
     private void removeGaps(LoadCommandBuilder load) throws IOException, InterruptedException {
@@ -259,50 +220,7 @@ final class LiveStreamImporter {
         }
     }
 
-    private void commit(LoadCommandBuilder load) throws IOException, InterruptedException {
-        load.flush();
-        propose(load);
-        batcher.flush();
-    }
-
-    private void propose(LoadCommandBuilder load) throws IOException, InterruptedException {
-        for (CommandProto next = load.poll(); next != null; next = load.poll()) {
-            CommandProto command = next;
-            LoadProto step = command.getStream().getLoad();
-            String place = step.hasConsumer() ? "consumer " + step.getConsumer().getName() + ": " : "";
-            batcher.add(
-                    command,
-                    Math.max(STEP_WEIGHT, step.getMessages().getSequencesCount()),
-                    reply -> onReply(place, reply, load.onReply(command, reply)));
-            if (step.hasRemove()) {
-                batcher.flush(); // its reply may cause another command
-            }
-        }
-    }
-
-    private void onReply(String place, ReplyProto reply, @Nullable ApiError error) {
-        if (error != null && JetStreamError.of(error) == JetStreamError.RESTORE_NAME_IN_USE) {
-            fail("this cluster has another stream of this name; delete it with \"stanchion delete-stream\"");
-        } else if (error != null) {
-            fail(place + JetStreamError.describe(error));
-        } else if (reply.hasStream()) {
-            stored = reply.getStream();
-        }
-    }
-
-    private void fail(String reason) {
-        failure = failure.isEmpty() ? reason : failure;
-    }
-
     LiveImport.Result result() {
-        StreamState state = stored.getState();
-        return new LiveImport.Result(
-                source.name(),
-                state.getFirstSeq(),
-                state.getLastSeq(),
-                state.getMessages(),
-                state.getConsumerCount(),
-                failure,
-                source.repetitions());
+        return result(source.name(), source.repetitions());
     }
 }

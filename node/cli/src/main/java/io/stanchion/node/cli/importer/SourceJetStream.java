@@ -1,6 +1,7 @@
 package io.stanchion.node.cli.importer;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -12,6 +13,7 @@ import io.stanchion.gateway.external.ExternalNatsConfig;
 import io.stanchion.gateway.external.ExternalNatsConnection;
 import io.stanchion.gateway.wire.Json;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.JetStreamError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,7 @@ public final class SourceJetStream implements RunningServer {
     private final BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     private final AtomicLong arrivedBytes = new AtomicLong();
     private long nextNumber;
+    private boolean keepsMqttStreams;
 
     /** @param body null if it was dropped, and empty if there is no responder */
     private record Response(long number, @Nullable ByteBuf body) {}
@@ -130,13 +133,25 @@ public final class SourceJetStream implements RunningServer {
                 + error.path("description").asText());
     }
 
-    private static JsonNode parse(byte[] json) throws SourceException {
+    static JsonNode parse(byte[] json) throws SourceException {
         try (JsonParser parser = Json.FACTORY.createParser(json)) {
-            parser.nextToken();
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("not an object");
+            }
             return Json.readObject(parser);
         } catch (IOException e) {
             throw new SourceException("a response of the old server is no JSON", e);
         }
+    }
+
+    /** Also moves the MQTT streams unchanged, for linked servers that keep their sessions in them. */
+    public void keepMqttStreams() {
+        keepsMqttStreams = true;
+    }
+
+    /** Whether an import copies this stream unchanged. */
+    boolean isCopied(String stream) {
+        return !InternalStreams.contains(stream) && (keepsMqttStreams || !MqttConversion.STREAMS.contains(stream));
     }
 
     /** All streams by name, with their consumers. */
