@@ -629,7 +629,7 @@ public enum Difference {
     MQTT_LINK_SUBJECTS(
             Area.MQTT,
             "Treats the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>` like other messages, so they can carry denied subjects.",
-            "[Applies permissions](mqtt.md#other-accounts-and-nats-clients) to the subject behind the prefix too. Only subscribers of the same account that name the prefix get copies. A reply, a delivery or a republished message is no copy.",
+            "[Applies permissions](mqtt.md#other-accounts-and-nats-clients) to the subject behind the prefix too. Only subscribers of the same account that name the prefix get copies. A delivery, a republished message, or a reply that only `allow_responses` permits is no copy.",
             "The copies would be a way around permissions."),
     MQTT_RETAINED_BEFORE_FIRST_CLIENT(
             Area.MQTT,

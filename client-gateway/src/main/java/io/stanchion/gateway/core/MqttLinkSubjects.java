@@ -74,7 +74,7 @@ public final class MqttLinkSubjects {
                                         && entry.pattern().covers(subject)));
     }
 
-    /** Whether a message on one of these subjects counts as a copy. A reply or a delivery does not, because any user can choose its subject. */
+    /** Whether a message on one of these subjects counts as a copy. What the server sends does not, because any user can choose its subject. */
     public static boolean isCopy(Subject subject, @Nullable PublishingClient sender) {
         if (sender instanceof CrossAccountSender foreign) {
             return !foreign.importer().isEmpty() && !(foreign.client() instanceof ServerSender);

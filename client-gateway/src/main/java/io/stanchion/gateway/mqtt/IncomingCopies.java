@@ -64,7 +64,7 @@ final class IncomingCopies implements Subscriber {
         boolean isRetained = copy.subject().startsWith(MqttLinkSubjects.RETAINED);
         CompletableFuture<Long> stored = MqttLinkSubjects.isCopy(copy.subject(), sender)
                 ? write(copy, sender)
-                : refusal("it is a reply, a delivery or a republished message");
+                : refusal("its sender may not publish to that subject");
         var unused = stored.whenComplete((done, failure) -> {
             if (failure != null) {
                 warn(String.valueOf(SessionException.of(failure).getMessage()));
@@ -73,7 +73,8 @@ final class IncomingCopies implements Subscriber {
         if (!(copy.originalSender() instanceof LinkAsSender) && !ServerSender.isOriginOf(copy)) {
             streams.answer(copy, isRetained ? MqttStore.RETAINED : MqttStore.SESSIONS, stored);
         }
-        return true;
+        // Without a stored copy, online sessions get the message with QoS 0.
+        return copy.reply() != null || !stored.isCompletedExceptionally();
     }
 
     private CompletableFuture<Long> write(Message copy, PublishingClient sender) {

@@ -159,6 +159,7 @@ public final class SessionClaim {
     private boolean mayAdopt(SessionRecord record) {
         SubjectRules rules = context.client.publisher().permissions().subscribe();
         return record.getImported()
+                && !request.isClean
                 && record.getFiltersList().stream()
                         .allMatch(filter -> rules.permits(
                                 Subject.ofBytes(filter.getPattern().toByteArray())));
@@ -190,6 +191,13 @@ public final class SessionClaim {
                     "an MQTT client starts a new session; if it has one in a linked cluster, its subscriptions and its backlog stay there account={} client={}",
                     context.store.account(),
                     GoQuote.quote(request.clientId));
+        }
+        if (found.record().getImported()) {
+            log.info(
+                    "an imported MQTT session gets its user account={} client={} user={}",
+                    context.store.account(),
+                    GoQuote.quote(request.clientId),
+                    GoQuote.quote(context.client.publisher().login().user()));
         }
         boolean isResumed = resumes(found);
         int lastPacketId = OutboundMessages.lastPacketIdAfter(found);

@@ -266,17 +266,18 @@ final class ImportedService implements Relay, TraceAware, AutoCloseable {
                 passedOn);
     }
 
-    /** Whether a service import of the importer's own copy leads to this subject of the exporter. */
+    /** Whether an import of the importer's own copy leads to this subject of the exporter. */
     @SuppressWarnings("ReferenceEquality") // each account has one router
     private boolean isCopyImported(Message request, Subject exported) {
         Subject own = Subject.of(MqttLinkSubjects.MESSAGES.toString() + request.subject());
         List<Subscriber> subscribers = new ArrayList<>();
         importer.forEachPlain(own, subscribers::add);
         return subscribers.stream()
-                .anyMatch(each -> each instanceof ImportedService other
-                        && other.exporter == exporter
-                        && MqttLinkSubjects.areNamedBy(other.back.target())
-                        && other.targetSubject(own).equals(exported));
+                .anyMatch(each -> ImportedStream.storesAs(each, own, exporterName, exported)
+                        || (each instanceof ImportedService other
+                                && other.exporter == exporter
+                                && MqttLinkSubjects.areNamedBy(other.back.target())
+                                && other.targetSubject(own).equals(exported)));
     }
 
     private boolean publishWith(HeaderBlock headers, Message message) {

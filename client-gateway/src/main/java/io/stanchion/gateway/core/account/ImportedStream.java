@@ -109,6 +109,11 @@ final class ImportedStream {
                 .anyMatch(other -> other.exporter == exporter && copy.equals(other.exportedPattern(local)));
     }
 
+    /** Whether a subscriber of an exporter stores a subject in this account, under this local subject. */
+    static boolean storesAs(Subscriber subscriber, Subject exported, String account, Subject local) {
+        return subscriber instanceof Importing importing && importing.storesAs(exported, account, local);
+    }
+
     Import definition() {
         return definition;
     }
@@ -275,6 +280,12 @@ final class ImportedStream {
         @Override
         public boolean takesPlainPages() {
             return false;
+        }
+
+        boolean storesAs(Subject exported, String account, Subject local) {
+            return scope == SubscriptionScope.STREAM
+                    && importer.name().equals(account)
+                    && localSubject(exported).equals(local);
         }
 
         private boolean isDisconnected() {

@@ -44,15 +44,15 @@ class MqttCopiesIT extends MqttTestBase {
             accounts {
               A { jetstream: enabled, exports: [{ stream: ">" }]
                   imports: [{ service: { account: B, subject: "mapped.>" } }, { service: { account: B, subject: "service.>" } }
-                    { service: { account: B, subject: "$MQTT.msgs.service.>" } }]
+                    { service: { account: B, subject: "$MQTT.msgs.service.>" } }, { service: { account: B, subject: mixed } }]
                   users: [{ user: a, password: p }
                     { user: denied, password: p, permissions: { publish: { deny: own.secret }, subscribe: { deny: own.secret } } }
                     { user: wide, password: p, permissions: { publish: "*.*.own.*", subscribe: "*.*.own.*" } }] }
               B { jetstream: enabled, users: [{ user: b, password: p }], mappings { "mapped.>": "target.>" }
-                  exports: [{ service: "mapped.>" }, { service: "service.>" }, { service: "$MQTT.msgs.service.>" }]
+                  exports: [{ service: "mapped.>" }, { service: "service.>" }, { service: mixed }, { service: "$MQTT.msgs.service.>" }]
                   imports: [{ stream: { account: A, subject: "both.>" } }, { stream: { account: A, subject: "$MQTT.msgs.both.>" } }
                     { stream: { account: A, subject: "$MQTT.msgs.copy.>" }, to: "$MQTT.msgs.renamed.>" }
-                    { stream: { account: A, subject: "$MQTT.rmsgs.>" } }] }
+                    { stream: { account: A, subject: "$MQTT.rmsgs.>" } }, { stream: { account: A, subject: "$MQTT.msgs.mixed" } }] }
               C { jetstream: enabled, users: [{ user: c, password: p }], imports: [{ stream: { account: A, subject: ">" } }] }
             }
             """;
@@ -96,7 +96,7 @@ class MqttCopiesIT extends MqttTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"mapped/x, target/x", "service/x, service/x", "both/x, both/x", "copy/x, renamed/x"})
+    @CsvSource({"mapped/x, target/x", "service/x, service/x", "both/x, both/x", "mixed, mixed", "copy/x, renamed/x"})
     void shouldKeepAnImportedMessageForAnOfflineSessionAndDeliverItOnce(String published, String received)
             throws Exception {
         checkImport(referencePort, referencePort, "b", published, received);

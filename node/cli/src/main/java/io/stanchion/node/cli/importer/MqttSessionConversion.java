@@ -238,7 +238,9 @@ final class MqttSessionConversion extends MqttConversion {
                     ? 0
                     : SourceStream.nanosOf(info.path("created").asText())
                             - (info.path("cluster").has("name") ? CLOCK_SKEW_NANOS : 0);
-            count("unacknowledged messages, which are sent again with new packet IDs", unacknowledged);
+            count(
+                    "unacknowledged messages, from which their subscriptions continue, so that later ones can repeat too",
+                    unacknowledged);
         }
 
         void subscribe() {
