@@ -20,7 +20,7 @@ public enum Difference {
     RESOLVER_CACHE(
             Area.SETTINGS,
             "Evicts JWTs from a resolver of type `cache` at its `limit` and `ttl`, and skips updates of accounts that it does not use.",
-            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes.",
+            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes. An account whose deletion it has missed stays until a restart, with a warning.",
             "Clients can log in while the link is down, and a missed revocation arrives later."),
     PROXY_HEADER_CHECKS(
             Area.SETTINGS,

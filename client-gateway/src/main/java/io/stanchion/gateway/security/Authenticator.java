@@ -266,9 +266,7 @@ public final class Authenticator {
         }
         Credentials completed = complete(shown.withJwt(""), certificate);
         User claimed = byName.get(completed.nkey().isEmpty() ? completed.user() : completed.nkey());
-        // The requirement beside a single user holds for all clients.
-        boolean requiresProxy =
-                claimed == null ? users.size() == 1 && users.get(0).requiresProxy() : claimed.requiresProxy();
+        boolean requiresProxy = claimed == null ? callout.requiresProxy() : claimed.requiresProxy();
         return claimed != null && callout.isAuthUser(claimed)
                 ? null
                 : new DelegatedLogin(
@@ -303,6 +301,7 @@ public final class Authenticator {
                 && callout.service().equals(before.callout.service())
                 && callout.serverTags().equals(before.callout.serverTags())
                 && noAuthUser.equals(before.noAuthUser)
+                && callout.requiresProxy() == before.callout.requiresProxy()
                 && (users.equals(before.users)
                         || (users.size() == before.users.size()
                                 && before.users.stream().allMatch(this::hasLoginOf)));

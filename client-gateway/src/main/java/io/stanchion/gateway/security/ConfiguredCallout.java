@@ -10,9 +10,14 @@ import java.util.Set;
  *
  * @param accounts the accounts in which the service can place clients
  * @param timeoutMillis how long a login waits for the response, on every port
+ * @param requiresProxy for the clients that name no configured user
  */
 public record ConfiguredCallout(
-        CalloutService service, Set<String> accounts, List<String> serverTags, long timeoutMillis) {
+        CalloutService service,
+        Set<String> accounts,
+        List<String> serverTags,
+        long timeoutMillis,
+        boolean requiresProxy) {
     boolean isAuthUser(User user) {
         return service.authUsers().contains(user.name());
     }

@@ -56,7 +56,7 @@ public final class ScriptedCallout {
     public Authenticator authenticator(long timeoutMillis, User... users) {
         CalloutService service = new CalloutService(issuer.id(), "AUTH", List.of("auth"), "", List.of("APP"));
         return new Authenticator(List.of(users), "", TIMEOUT_MILLIS)
-                .withCallout(new ConfiguredCallout(service, Set.of("AUTH", "APP"), List.of(), timeoutMillis));
+                .withCallout(new ConfiguredCallout(service, Set.of("AUTH", "APP"), List.of(), timeoutMillis, false));
     }
 
     public void listen(Router router) {

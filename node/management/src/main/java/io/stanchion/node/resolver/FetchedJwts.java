@@ -146,6 +146,9 @@ final class FetchedJwts implements AutoCloseable {
         lock.lock();
         try {
             AccountJwt present = find(account.head().subject());
+            if (present == null && expected != null) {
+                return false; // deleted meanwhile
+            }
             if (present != null
                     && !isSame(present, expected)
                     && present.head().issuedAt() >= account.head().issuedAt()) {

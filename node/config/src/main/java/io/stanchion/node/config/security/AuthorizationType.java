@@ -45,7 +45,7 @@ public final class AuthorizationType extends NestedType<Authorization> {
         if (requiresProxy && single == null) {
             block.warn(
                     value,
-                    "proxy_required: as in nats-server, it applies only to a single user or token here; set it for each user in users");
+                    "proxy_required: as in nats-server, it does not apply to the list users; set it for each of them");
         }
         block.finish();
         return new Authorization(

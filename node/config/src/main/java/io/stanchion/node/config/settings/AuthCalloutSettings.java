@@ -68,8 +68,12 @@ final class AuthCalloutSettings {
         accounts.add(values.get(AccountSettings.SYSTEM));
         long timeoutMillis =
                 values.get(SettingDefinitions.AUTHORIZATION).timeout().toMillis();
-        return port.withCallout(
-                new ConfiguredCallout(service, Set.copyOf(accounts), serverTags(values), timeoutMillis));
+        return port.withCallout(new ConfiguredCallout(
+                service,
+                Set.copyOf(accounts),
+                serverTags(values),
+                timeoutMillis,
+                values.get(SettingDefinitions.AUTHORIZATION).requiresProxy()));
     }
 
     static void check(SettingValues values, ConfigErrors errors) {

@@ -62,4 +62,18 @@ class AuthCalloutSettingsTest {
                 .asString()
                 .contains(message);
     }
+
+    @Test
+    void shouldRequireTheProxyOfTheBlockFromClientsWithoutAConfiguredUser() throws Exception {
+        NodeConfig config = ConfigFile.in(directory)
+                .load(
+                        expand(
+                                "authorization { proxy_required: true, users: [{ user: auth, password: pw }], auth_callout { SERVICE } }"));
+
+        assertThat(config.gateway()
+                        .authenticator()
+                        .delegate(Credentials.NONE, null)
+                        .requiresProxy())
+                .isTrue();
+    }
 }
