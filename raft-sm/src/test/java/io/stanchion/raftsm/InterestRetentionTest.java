@@ -63,4 +63,26 @@ class InterestRetentionTest {
         log.apply(StreamLog.delete("device"));
         assertThat(log.content().messages()).isEqualTo(1_000);
     }
+
+    private void updateTo(StreamConfig.Retention retention) {
+        log.apply(StreamLog.command(
+                StreamCommand.newBuilder().setUpdate(StreamLog.streamConfig().setRetention(retention))));
+    }
+
+    @Test
+    void shouldKeepEarlierMessagesWithoutAConsumerAfterAnUpdateUntilTheLastConsumerIsDeleted() {
+        updateTo(StreamConfig.Retention.LIMITS);
+        log.publish(List.of("s.passed", "s.unclaimed"));
+        put("first", List.of("s.passed"));
+        put("second", List.of("s.passed"));
+        updateTo(StreamConfig.Retention.INTEREST);
+        log.publish(List.of("s.unclaimed"));
+        log.apply(StreamLog.delete("second"));
+
+        assertThat(log.content().messages()).isOne();
+        assertThat(log.content().first()).isEqualTo(2);
+
+        log.apply(StreamLog.delete("first"));
+        assertThat(log.content().messages()).isZero();
+    }
 }

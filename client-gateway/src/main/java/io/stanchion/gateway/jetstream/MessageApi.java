@@ -53,7 +53,8 @@ final class MessageApi {
         PurgeProto.Builder purge = PurgeProto.newBuilder()
                 .setFilter(JetStreamFieldRules.filterOf(options, "filter"))
                 .setSequence(options.unsigned("seq"))
-                .setKeep(options.unsigned("keep"));
+                .setKeep(options.unsigned("keep"))
+                .setMaySkip(true);
         ApiException.refuseIf(purge.getSequence() > 0 && purge.getKeep() > 0, JetStreamError.BAD_REQUEST);
         purge(call, purge, 0);
     }

@@ -70,7 +70,7 @@ record PutConsumer(PutConsumerProto proto) implements Command {
                 && known.config().equals(config)
                 && !isCreationOfPlainEphemeral(stream)
                 && !isRestart()) {
-            return new CommandResult(success(stream, false), List.of());
+            return new CommandResult(success(stream, config, false), List.of());
         }
         ApiError error = known == null ? checkNew(rules, config) : checkUpdate(rules, known.config(), config);
         error = error != null || durable == null ? error : SharedDurables.check(stream, config);
@@ -107,11 +107,14 @@ record PutConsumer(PutConsumerProto proto) implements Command {
         } else {
             members.update(known, wanted, out);
         }
-        return CommandResult.of(success(stream, known == null || isRestart()), out);
+        return CommandResult.of(success(stream, config, known == null || isRestart()), out);
     }
 
-    private ReplyProto success(Stream stream, boolean isCreated) {
+    private ReplyProto success(Stream stream, ConsumerConfig config, boolean isCreated) {
         ConsumerCommandReply.Builder reply = ConsumerCommandReply.newBuilder().setCreated(isCreated);
+        if (proto.getConfig().getMaxAckPending() < 0 && config.getMaxAckPending() > 0) {
+            reply.setLoweredMaxAckPending(config.getMaxAckPending());
+        }
         return reply(isForCopy() ? reply.setName(proto.getName()).setStreamIdentity(stream.identity()) : reply);
     }
 

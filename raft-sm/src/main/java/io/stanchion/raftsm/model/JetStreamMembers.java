@@ -246,6 +246,7 @@ public final class JetStreamMembers implements StreamConsumers {
             out.add(member.toEffect(false));
         }
         if (isFilterChanged) {
+            stream.stopKeepingUnclaimed(member.firstUnacknowledged());
             releaseAll(out);
         }
     }
@@ -259,10 +260,10 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     public void delete(JetStreamMember member, EffectCollector out) {
-        long first = keepsOnlyFromFloor(member)
-                ? member.firstUnacknowledged()
-                : stream.channel().first();
+        long floor = count() == 1 ? stream.channel().first() : member.firstUnacknowledged();
+        long first = keepsOnlyFromFloor(member) ? floor : stream.channel().first();
         remove(member, out);
+        stream.stopKeepingUnclaimed(floor);
         releaseFrom(first, out);
         if (stream instanceof ChannelBackedStream && member.isUsed()) {
             stream.channel().touch(out.activeNanos());
@@ -395,7 +396,7 @@ public final class JetStreamMembers implements StreamConsumers {
     /** A matching consumer is a reason to remove a message from a work queue, and a reason to keep it in any other stream. */
     @Override
     public LongPredicate possiblyNeededOf(ByteString subject) {
-        return neededBy(isWorkQueue() ? List.of() : possiblyMatching(subject));
+        return neededBy(isWorkQueue() ? List.of() : possiblyMatching(subject)).or(stream::keepsUnclaimed);
     }
 
     private boolean isWorkQueue() {
@@ -412,7 +413,7 @@ public final class JetStreamMembers implements StreamConsumers {
                     return true;
                 }
             }
-            return false;
+            return matching.isEmpty() && stream.keepsUnclaimed(sequence);
         };
     }
 

@@ -49,6 +49,7 @@ final class MessageDeduplicationIndex {
         private final long firstNanos;
         private long lastNanos;
         private long aheadNanos;
+        private long validFromNanos;
         private long bytes;
 
         private Generation(MessageIdGeneration stored) {
@@ -56,12 +57,17 @@ final class MessageDeduplicationIndex {
             firstNanos = stored.getFirstNanos();
             lastNanos = stored.getLastNanos();
             aheadNanos = stored.getAheadNanos();
+            validFromNanos = stored.getValidFromNanos();
             bytes = stored.getBytes();
         }
 
         /** Converts a time of the log's clock to the clock of this generation, which is never set back. */
         private long timeOf(long logNanos) {
             return logNanos + aheadNanos;
+        }
+
+        private long oldestValid(long windowNanos, long nowNanos) {
+            return Math.max(validFromNanos, timeOf(nowNanos) - windowNanos + 1);
         }
 
         private boolean isOpen(long windowNanos, long nowNanos) {
@@ -132,6 +138,7 @@ final class MessageDeduplicationIndex {
                     .setFirstNanos(generation.firstNanos)
                     .setLastNanos(generation.lastNanos)
                     .setAheadNanos(generation.aheadNanos)
+                    .setValidFromNanos(generation.validFromNanos)
                     .setBytes(generation.bytes));
         }
         return row.build();
@@ -187,7 +194,7 @@ final class MessageDeduplicationIndex {
             IndexSpace space = generations.get(i).space;
             Row row = index.getUncached(space, IndexKey.of(space, KIND, candidate.name), Row::decode);
             if (row != null) {
-                return generations.get(i).timeOf(nowNanos) - row.timeNanos < windowNanos ? row.sequence : 0;
+                return row.timeNanos >= generations.get(i).oldestValid(windowNanos, nowNanos) ? row.sequence : 0;
             }
         }
         candidate.isAbsent = true;
@@ -220,6 +227,13 @@ final class MessageDeduplicationIndex {
                     .build()));
         }
         return generations.get(generations.size() - 1);
+    }
+
+    /** An ID that has expired in the former window stays expired. Otherwise a publisher that uses it again would lose its message. */
+    void onWindowExtended(long formerWindowNanos, long nowNanos) {
+        for (Generation generation : generations) {
+            generation.validFromNanos = generation.oldestValid(Math.max(1, formerWindowNanos), nowNanos);
+        }
     }
 
     /** Drops the generations that have expired. Returns whether there were any. */

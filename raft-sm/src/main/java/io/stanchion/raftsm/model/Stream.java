@@ -59,6 +59,8 @@ public sealed class Stream permits ChannelBackedStream {
     private long sweepFirst;
 
     private long sweepLast;
+    /** See {@link #keepsUnclaimed}. */
+    private long unclaimedLast;
 
     /** What the totals of the account contain for this stream. */
     private StorageQuota.@Nullable Share counted;
@@ -82,6 +84,7 @@ public sealed class Stream permits ChannelBackedStream {
         origins = new CopySources(streams, this, config, stored.getOrigins());
         sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
+        unclaimedLast = stored.getUnclaimedLast();
         charge = channel.budget().newCharge(channel.owner());
         charge.set(MemoryCost.ofStream(config) + origins.removedBytes());
         count();
@@ -96,7 +99,8 @@ public sealed class Stream permits ChannelBackedStream {
                 .setContent(content.toRow())
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
-                .setSweepLast(sweepLast);
+                .setSweepLast(sweepLast)
+                .setUnclaimedLast(unclaimedLast);
         if (load.getSerializedSize() > 0) {
             row.setLoad(load);
         }
@@ -232,6 +236,12 @@ public sealed class Stream permits ChannelBackedStream {
         if (isTighter || (wanted.getRetention() == Retention.INTEREST && config.getRetention() != Retention.INTEREST)) {
             sweepLater(content.first, content.last);
         }
+        if (wanted.getRetention() != config.getRetention()) {
+            unclaimedLast = wanted.getRetention() == Retention.INTEREST && consumers.count() > 0 ? content.last : 0;
+        }
+        if (wanted.getDuplicateWindowNanos() > config.getDuplicateWindowNanos()) {
+            ids.onWindowExtended(config.getDuplicateWindowNanos(), out.timeNanos());
+        }
         config = wanted;
         subjects = null;
         origins.configure();
@@ -239,6 +249,19 @@ public sealed class Stream permits ChannelBackedStream {
         count();
         channel.changed();
         requestTicks(out);
+    }
+
+    /** Whether this message stays although it matches no consumer. It is older than the update to {@code interest}, and its consumer may follow. */
+    final boolean keepsUnclaimed(long sequence) {
+        return sequence <= unclaimedLast;
+    }
+
+    /** The caller releases these messages. */
+    final void stopKeepingUnclaimed(long first) {
+        if (first <= unclaimedLast) {
+            unclaimedLast = first - 1;
+            channel.changed();
+        }
     }
 
     /** Tells a leader whether this stream needs ticks. */
@@ -344,7 +367,19 @@ public sealed class Stream permits ChannelBackedStream {
         StreamContentEditor editor = edit(Cause.PURGE, out);
         StreamReply reply = new StreamPurge(editor, request).apply(channel.id());
         editor.finish();
+        if (skipsSequences(request)) {
+            edit(Cause.PURGE, out).skipTo(request.getSequence() - 1, channel.lastTimestampNanos());
+        }
         return reply;
+    }
+
+    /** A mirror would never copy the messages with the skipped sequences. */
+    private boolean skipsSequences(PurgeProto request) {
+        return request.getMaySkip()
+                && request.getSequence() > content.last + 1
+                && request.getSequence() <= Streams.FIRST_SEQUENCE_MAX
+                && SubjectFilter.of(request.getFilter()).isAll()
+                && !config.hasMirror();
     }
 
     /** Returns false if there is no such message. */

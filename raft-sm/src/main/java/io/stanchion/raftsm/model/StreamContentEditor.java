@@ -2,6 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -30,6 +31,10 @@ final class StreamContentEditor {
 
     /** A reader loads whole runs. Only atomic batches and counters can make a run much larger than a usual log entry. */
     private static final int RUN_BYTES_MAX = 512 << 10;
+
+    private static final ByteString PLACEHOLDER_SUBJECT = ByteString.copyFromUtf8("_");
+    private static final ByteString PLACEHOLDER =
+            RunRecordCursor.of(StreamRecordCursor.of(PLACEHOLDER_SUBJECT, ByteString.EMPTY, ByteString.EMPTY));
 
     private final Stream stream;
     private final StreamRowCache index;
@@ -152,6 +157,20 @@ final class StreamContentEditor {
     void continueExactlyAt(long sequence, long timeNanos) {
         continueAt(sequence, timeNanos);
         timestampNanos = timeNanos;
+    }
+
+    /** Sets the last sequence, and finishes. It stores a message and removes it, so that the index, the channel and the store agree. */
+    void skipTo(long last, long timeNanos) {
+        continueExactlyAt(last, timeNanos);
+        append(
+                PLACEHOLDER_SUBJECT,
+                subject(PLACEHOLDER_SUBJECT),
+                PLACEHOLDER.size(),
+                PLACEHOLDER,
+                0,
+                PLACEHOLDER.size());
+        removeNewest();
+        finish();
     }
 
     /**

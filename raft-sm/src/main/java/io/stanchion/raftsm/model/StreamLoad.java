@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.AccountLimits;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.PatternOverlapIndex;
-import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.command.JetStreamAccountLimits;
 import io.stanchion.proto.command.Refusal;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * so only the storage limits can refuse one. The methods return why the step is refused, or null. Owned by the apply thread.
  */
 public final class StreamLoad {
-    private static final ByteString PLACEHOLDER_SUBJECT = ByteString.copyFromUtf8("_");
-    private static final ByteString PLACEHOLDER =
-            RunRecordCursor.of(StreamRecordCursor.of(PLACEHOLDER_SUBJECT, ByteString.EMPTY, ByteString.EMPTY));
 
     private final MachineState state;
     private final Stream stream;
@@ -220,7 +216,7 @@ public final class StreamLoad {
             return error;
         }
         if (step.getLast() > stream.content().last) {
-            skipTo(step.getLast(), step.getLastTimeNanos());
+            stream.edit(Cause.PURGE, silent).skipTo(step.getLast(), step.getLastTimeNanos());
         }
         stream.setLoad(stream.load().toBuilder()
                 .setStaged(false)
@@ -234,21 +230,6 @@ public final class StreamLoad {
             JetStreamMembers.of(state, stream).all().forEach(member -> out.add(member.toEffect(false)));
         }
         return null;
-    }
-
-    /** Stores a message and removes it, so that the index, the channel and the store agree on the last sequence. */
-    private void skipTo(long last, long timeNanos) {
-        StreamContentEditor editor = stream.edit(Cause.PURGE, silent);
-        editor.continueExactlyAt(last, timeNanos);
-        editor.append(
-                PLACEHOLDER_SUBJECT,
-                editor.subject(PLACEHOLDER_SUBJECT),
-                PLACEHOLDER.size(),
-                PLACEHOLDER,
-                0,
-                PLACEHOLDER.size());
-        editor.removeNewest();
-        editor.finish();
     }
 
     public void discard() {

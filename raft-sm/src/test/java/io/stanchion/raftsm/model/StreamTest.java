@@ -418,6 +418,38 @@ class StreamTest {
     }
 
     @Test
+    void shouldExtendTheDuplicateWindowOnlyForIdsThatHaveNotExpired() {
+        apply(StreamCommands.create(config().setDuplicateWindowNanos(100)));
+        PublishConditions.Builder old = PublishConditions.newBuilder().setMessageId(StreamCommands.utf8("old"));
+        PublishConditions.Builder recent = PublishConditions.newBuilder().setMessageId(StreamCommands.utf8("recent"));
+        apply(publish("s.a", old));
+        nowNanos += 1;
+        apply(publish("s.a", recent));
+        nowNanos += 99;
+        apply(StreamCommands.update(config().setDuplicateWindowNanos(1_000)));
+        nowNanos += 500;
+
+        assertThat(apply(publish("s.a", recent)).getExceptions(0).getDuplicateOf())
+                .isEqualTo(2);
+        assertThat(apply(publish("s.a", old)).getExceptionsList()).isEmpty();
+        assertThat(apply(publish("s.a", old)).getExceptions(0).getDuplicateOf()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldSkipSequencesOnlyInAPurgeOfAllSubjectsThatLeavesEnoughOfThem() {
+        apply(StreamCommands.create(config()));
+        PurgeProto.Builder purge = PurgeProto.newBuilder().setSequence(1L << 40);
+        apply(StreamCommands.purge(purge));
+        purge.setMaySkip(true);
+        apply(StreamCommands.purge(purge.clone().setFilter("s.*")));
+        apply(StreamCommands.purge(purge.clone().setSequence(Long.MAX_VALUE)));
+        assertThat(apply(publish(1, i -> "s.a")).getFirstSequence()).isOne();
+
+        assertThat(apply(StreamCommands.purge(purge)).getPurged()).isOne();
+        assertThat(apply(publish(1, i -> "s.a")).getFirstSequence()).isEqualTo(1L << 40);
+    }
+
+    @Test
     void shouldTellTheLeaderWhenTheOldestMessageExpires() {
         apply(StreamCommands.create(config().setMaxAgeNanos(100)));
         assertThat(effects).contains(new Effect.MessagesExpire());
@@ -541,6 +573,10 @@ class StreamTest {
     private ConsumerCommandReply putConsumer(String name, int filters) {
         ConsumerConfig.Builder config = ConsumerConfig.newBuilder();
         IntStream.range(0, filters).forEach(i -> config.addFilterSubjects("s.wanted." + i));
+        return putConsumer(name, config);
+    }
+
+    private ConsumerCommandReply putConsumer(String name, ConsumerConfig.Builder config) {
         CommandProto put = CommandProto.newBuilder()
                 .setPutConsumer(PutConsumerProto.newBuilder()
                         .setAccount(ACCOUNT)
@@ -562,6 +598,17 @@ class StreamTest {
 
         assertThat(putConsumer("D", 100).hasError()).isTrue();
         assertThat(putConsumer("D", 1).getCreated()).isTrue();
+    }
+
+    @Test
+    void shouldReportThatALimitOfTheServerHasReplacedAnUnlimitedWindow() {
+        configure(JetStreamSettings.newBuilder().setMaxAckPending(7));
+        apply(StreamCommands.create(config()));
+        ConsumerConfig.Builder config = ConsumerConfig.newBuilder().setAckPolicy(ConsumerConfig.AckPolicy.ACK_EXPLICIT);
+
+        assertThat(putConsumer("A", config).getLoweredMaxAckPending()).isZero();
+        assertThat(putConsumer("B", config.setMaxAckPending(-1)).getLoweredMaxAckPending())
+                .isEqualTo(7);
     }
 
     @Test

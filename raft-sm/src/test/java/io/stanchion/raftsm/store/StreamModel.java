@@ -177,6 +177,7 @@ final class StreamModel {
     }
 
     void update(StreamConfig wanted, long nowNanos) {
+        ids.values().removeIf(stored -> nowNanos - stored.timeNanos >= config.getDuplicateWindowNanos());
         config = wanted;
         expire(nowNanos);
         if (config.getRetention() == Retention.INTEREST) {
@@ -187,6 +188,9 @@ final class StreamModel {
     }
 
     int purge(PurgeProto.Builder purge) {
+        if (purge.getMaySkip() && purge.getFilter().matches(">?")) {
+            last = Math.max(last, purge.getSequence() - 1);
+        }
         return removeAllBut(
                 matching(List.of(purge.getFilter().isEmpty() ? ">" : purge.getFilter())).stream()
                         .filter(stored -> purge.getSequence() == 0 || stored.sequence < purge.getSequence())

@@ -129,7 +129,8 @@ public final class StreamWorkload {
         PurgeProto.Builder purge = PurgeProto.newBuilder().setFilter(oneIn(4) ? "" : pattern());
         return switch (random.nextInt(4)) {
             case 0 -> purge;
-            case 1 -> purge.setSequence(sequence(model));
+            case 1 ->
+                purge.setSequence(oneIn(3) ? model.last + 20 : sequence(model)).setMaySkip(true);
             default -> purge.setKeep(1L + random.nextInt(1 + model.messages.size() / (1 + random.nextInt(keys))));
         };
     }

@@ -26,6 +26,12 @@ public record RefusalRecorder(LimitCounters counters) {
             }
         } else if (reply.getConsumer().hasError() && !reply.getConsumer().getNeedsFullOverlapCheck()) {
             onError(account, reply.getConsumer().getError(), 1);
+        } else if (reply.getConsumer().getLoweredMaxAckPending() > 0) {
+            counters.record(
+                    Limit.JETSTREAM_QUOTA,
+                    "lowered the unlimited max_ack_pending of a consumer to {}; raise the limit of the account or the server if it needs more account={}",
+                    reply.getConsumer().getLoweredMaxAckPending(),
+                    account);
         } else if (reply.getResend().hasError()) {
             onError(account, reply.getResend().getError(), 1);
         } else {

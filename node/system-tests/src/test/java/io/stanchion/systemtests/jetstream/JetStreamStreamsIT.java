@@ -186,6 +186,26 @@ class JetStreamStreamsIT {
     }
 
     @JetStreamCheck
+    void shouldContinueAtTheSequenceOfAPurgeBeyondTheEnd(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.createConsumer();
+        JetStreamInbox inbox = js.pull(6);
+        inbox.receives(1, 2, 3, 4, 5);
+        js.api("STREAM.PURGE.S", "'seq':10000000000").has("'purged':5");
+        js.store("s.a");
+        inbox.receives(10_000_000_000L);
+    }
+
+    @JetStreamCheck
+    void shouldKeepMessagesForAConsumerThatIsCreatedAfterAnUpdateToInterest(JetStreamClient js) throws IOException {
+        js.createStreamOfFive();
+        js.putConsumer("OTHER", "'ack_policy':'explicit'", "'filter_subject':'s.a'");
+        js.updateStream("'retention':'interest'").has("'config':{'retention':'interest'}");
+        js.createConsumer("'filter_subject':'s.b'");
+        js.pull(2).receives(2, 4);
+    }
+
+    @JetStreamCheck
     void shouldDeleteAStreamOnce(JetStreamClient js) throws IOException {
         js.createStream();
         js.api("STREAM.DELETE.S", "'a':1").fails(400, 10038);
