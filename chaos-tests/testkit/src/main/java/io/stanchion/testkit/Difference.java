@@ -342,19 +342,14 @@ public enum Difference {
             "The storage layout differs."),
     PURGE_BEYOND_END(
             Area.STREAMS,
-            "Continues at the `seq` of a purge if that is beyond the end of the stream.",
-            "Removes the same messages, and continues after the last sequence. Use `first_seq` to start a stream at a sequence.",
-            "A large `seq` that means all messages must not use up the sequences."),
+            "Continues at any `seq` of a purge that is beyond the end of the stream.",
+            "Continues after the last sequence if `seq` is above 2^62, and in a mirror or an exposed channel. Removes the same messages.",
+            "The sequences would run out, a mirror would skip messages, and a channel has no gaps."),
     DUPLICATE_BEFORE_EXPECTATIONS(
             Area.STREAMS,
             "On a single server, refuses a duplicate whose expected sequence is outdated.",
             "Acknowledges it as a duplicate.",
             "The retry of a stored message must not look like a conflict."),
-    LONGER_DUPLICATE_WINDOW(
-            Area.STREAMS,
-            "Forgets a message ID at the end of `duplicate_window`, also if an update makes the window longer afterwards.",
-            "May recognize such an ID again if it is within the new window.",
-            "IDs are deleted in batches."),
     INVALID_HEADER(
             Area.STREAMS,
             "Acknowledges a message with an invalid header, such as `Nats-TTL: soon`, in some cases in which it does not store the message.",
@@ -372,9 +367,9 @@ public enum Difference {
             "The stream has room for that message."),
     INTEREST_CLEANUP(
             Area.STREAMS,
-            "Can keep messages that no consumer needs, after an update to the retention `interest`, or if a consumer starts after them.",
-            "Removes them at once.",
-            "The content of the stream does not depend on when a cleanup runs."),
+            "With `interest`, can keep a message that all matching consumers have passed or start after, until a periodic cleanup in a cluster. That cleanup also removes older messages without a consumer.",
+            "Removes such a message at once. Has no periodic cleanup of the messages that [an update to `interest`](jetstream.md#streams) has kept.",
+            "No consumer would get that message. The content of the stream does not depend on when a cleanup runs."),
     MULTI_LAST_BEYOND_END(
             Area.STREAMS,
             "Can answer `multi_last` with `404 No Results` if no message is stored at `up_to_seq`.",
@@ -382,7 +377,7 @@ public enum Difference {
             "These messages exist."),
     IMPLIED_SETTINGS(
             Area.STREAMS,
-            "Accepts counters with delete markers, and the sealing of a stream with schedules. It then refuses the configuration that it reports.",
+            "Accepts counters with delete markers, and the sealing of a stream with schedules or delete markers. It then refuses the configuration that it reports.",
             "Refuses counters with delete markers, and accepts updates of such a sealed stream.",
             "A configuration that was read back must be valid."),
     REMOVAL_IN_STEPS(
@@ -399,7 +394,7 @@ public enum Difference {
             Area.STREAMS,
             "Keeps an open batch on the leader of its stream, and limits the batches of all users together.",
             "Keeps it on the node of its client, and limits each user. A client that moves to another node gets the error 10176 or 10208,"
-                    + " and must begin a new batch.",
+                    + " and must begin a new batch. The timeout of a batch is reported also after its stream was deleted.",
             "A batch survives a leader change, and no user can block another."),
     COUNTER_SIZE(
             Area.STREAMS,
@@ -460,11 +455,11 @@ public enum Difference {
             Area.CONSUMERS,
             "Refuses every push consumer without acks if the stream has `max_ack_pending` in `consumer_limits`.",
             "Accepts it.",
-            "Ordered consumers and watchers could not read such a stream."),
+            "Ordered consumers, watchers, mirrors and sources could not read such a stream."),
     UNLIMITED_ACK_PENDING(
             Area.CONSUMERS,
             "Accepts `max_ack_pending: -1` in spite of a limit of the server or the account.",
-            "Lowers it to the limit, and refuses it with `pedantic`.",
+            "Lowers it to the limit with a warning, and refuses it with `pedantic`.",
             "A tenant must not evade a limit of the operator."),
     DURABLE_STAYS_DURABLE(
             Area.CONSUMERS,
@@ -555,6 +550,16 @@ public enum Difference {
             "Applies a new filter at the next pull or publish, from where its last search for a message has ended.",
             "Applies it at once, from the last delivered message on. So it may deliver earlier messages.",
             "The result does not depend on when clients have pulled."),
+    LAST_MESSAGES_AFTER_CHANGES(
+            Area.CONSUMERS,
+            "With `last` or `last_per_subject`, keeps the messages that it has selected when the filter changes. With `last_per_subject`, can miscount `num_pending`, and lets a pull wait if a selected message was removed.",
+            "Selects again after a change of the filter or the leader. A subject that has a newer message by then gets only the messages that are newer than the consumer. Counts exactly.",
+            "The consumer gets the latest message of each subject of its present filter, and all new messages."),
+    DELIVERY_DURING_PUBLISH(
+            Area.CONSUMERS,
+            "Can deliver a message before the rest of its atomic batch is stored, and before the limits or a rollup have applied.",
+            "Delivers afterwards, so `num_pending` counts the whole batch. Does not deliver a message that the same publish has removed again.",
+            "A publish is applied at once. In nats-server, the result depends on a race."),
     CHANGED_PRIORITY_POLICY(
             Area.CONSUMERS,
             "Keeps the pin and the order of the waiting pulls when an update changes `priority_policy`.",
@@ -593,7 +598,7 @@ public enum Difference {
             "The reported configuration is in force."),
     ACK_SAMPLES(
             Area.ADVISORIES,
-            "Samples acks at random.",
+            "Samples acks at random, and none with `ack_policy: all`.",
             "Samples them evenly. `ack_time` is accurate to 10 ms, and `consumer_seq` is that of the first delivery.",
             "The leader keeps one time for messages that it delivers together."),
     AUDIT_CONTENT(

@@ -1,21 +1,31 @@
 package io.stanchion.systemtests.history;
 
 import io.stanchion.testkit.Difference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Recognizes the intended differences. Each rule is as narrow as the observations allow, because it could hide a bug. */
 final class Excuses {
     private static final String PURGE = "PURGE|Nats-Rollup|Nats-Schedule";
     private static final String NO_MESSAGE = "error 100(43|57) .*(found|EOF)";
     private static final String INVALID = "TTL: (0|soon)|Incr: x|Rollup: other";
+    private static final String REMOVAL_BY_PUBLISH = " S [^\n]*max_(msgs|bytes)|Nats-(Rollup|Schedule)";
     private static final String DUE = "(-NAK|expire [A-C])";
 
     /** @param names a pattern for the names of the values that may differ */
-    private record Rule(Difference difference, String names, Predicate<Mismatch> condition) {}
+    private record Rule(Difference difference, Pattern names, Predicate<Mismatch> condition) {
+        Rule(Difference difference, String names, Predicate<Mismatch> condition) {
+            this(difference, Pattern.compile(names), condition);
+        }
+    }
 
     /** Only a reported value differs, so the history continues. */
     private static final List<Rule> OF_VALUES = List.of(
@@ -68,6 +78,30 @@ final class Excuses {
                             || it.has("error 100(59|84).*", "error.*")
                             || it.has("error.*", "error (10149|10026).*")),
             new Rule(
+                    Difference.ERROR_PRECEDENCE,
+                    "reply/0",
+                    it -> it.isAt("^create")
+                            && it.has("error.*", "error.*")
+                            && it.step().fields().size() > 2),
+            new Rule(
+                    Difference.COPY_WITHOUT_CONSUMER,
+                    "advisory/CONSUMER.(CREATED|DELETED)/JS_(MIRROR|SRC)_.*",
+                    it -> it.has("ok", Mismatch.ABSENT)),
+            new Rule(
+                    Difference.ACK_SAMPLES,
+                    "advisory/CONSUMER.ACK/.*\\d",
+                    it -> it.isAt("^ack")
+                            && it.has(Mismatch.ABSENT, "ok")
+                            && it.setting("ack_policy").equals("all")),
+            new Rule(
+                    Difference.DELIVERY_DURING_PUBLISH,
+                    "delivery/.*/num_pending",
+                    it -> it.isAt("^batch|^publish.*(Rollup|Schedule)")),
+            new Rule(
+                    Difference.ERROR_PRECEDENCE,
+                    "advisory/STREAM.BATCH_ABANDONED.*",
+                    it -> it.at("reply/0").has("error 10054.*", "error 10176.*")),
+            new Rule(
                     Difference.PAUSE_ADVISORY,
                     "advisory/CONSUMER.PAUSE/.*\\d",
                     it -> it.isAt("^(create|update|expire)")
@@ -97,10 +131,12 @@ final class Excuses {
             new Rule(
                     Difference.ERROR_PRECEDENCE,
                     "reply/0",
-                    it -> it.isAt("^publish.*\\|")
+                    it -> it.isAt("^publish.*\\||^batch")
                             && it.has("error.*", "error.*")
                             && (it.step().headers().size() > 1
-                                    || it.isAt(INVALID)
+                                    || it.isAt(INVALID + "|!.*!.*\\|")
+                                    || it.has("error 10174.*", ".*")
+                                    || it.has(".*", "error 10174.*")
                                     || it.follows("max_msg_size|sealed|counter|'new'"))),
             new Rule(
                     Difference.DUPLICATE_BEFORE_EXPECTATIONS,
@@ -117,13 +153,11 @@ final class Excuses {
     /** The servers are in different states now, so the history ends. */
     private static final List<Rule> OF_STATES = List.of(
             new Rule(
-                    Difference.PURGE_BEYOND_END,
-                    "stream/state/last_seq",
-                    it -> it.isAt("PURGE.*'seq'") && it.isLower()),
-            new Rule(
                     Difference.INVALID_HEADER,
                     "reply/0",
-                    it -> it.isAt(INVALID) && it.has("ok", "error 101(11|65|66).*")),
+                    it -> it.isAt(INVALID)
+                            && it.has("ok", "error 101(11|65|66).*")
+                            && it.agreesOn("stream/state/messages")),
             new Rule(
                     Difference.ROLLUP_AT_LIMIT,
                     "stream/state/messages",
@@ -131,19 +165,27 @@ final class Excuses {
                             && !it.isLower()
                             && it.follows(" S [^\n]*max_(msgs|bytes)':[1-9]")),
             new Rule(
-                    Difference.INTEREST_CLEANUP,
-                    "stream/state/messages",
-                    it -> it.isLower()
-                            && it.isAt("'interest'|RESET")
-                            && "interest".equals(it.ours().get("stream/config/retention"))),
+                    Difference.ROLLUP_AT_LIMIT,
+                    "copy/messages",
+                    it -> it.follows("Rollup|Schedule") && !it.isLower() && it.follows(" M [^\n]*max_msgs'")),
             new Rule(
-                    Difference.INTEREST_CLEANUP,
-                    "stream/state/messages",
-                    it -> it.isLower() && it.isAt("^publish") && it.follows("'interest'") && isBeforeAStart(it)),
+                    Difference.DELIVERY_DURING_PUBLISH,
+                    "delivery/.*\\d",
+                    it -> it.isAt("^(publish|batch)")
+                            && it.has("message.*", ".*")
+                            && !it.isStored(Mismatch.number(it.expected()))
+                            && it.follows(REMOVAL_BY_PUBLISH)
+                            && (it.isAt("^batch") || it.follows("max_bytes':40\\b"))),
+            new Rule(Difference.INTEREST_CLEANUP, "stream/state/messages", Excuses::hasRemovedUnneededMessage),
             new Rule(
-                    Difference.LONGER_DUPLICATE_WINDOW,
-                    "reply/0(/duplicate)?",
-                    it -> it.ours().containsKey("reply/0/duplicate") && it.follows("expire S")),
+                    Difference.PUSH_WITHOUT_ACKS_UNDER_LIMIT,
+                    "reply/0",
+                    it -> it.has("error 10082.*", ".*")
+                            && it.before().containsKey("stream/config/consumer_limits/max_ack_pending")),
+            new Rule(
+                    Difference.LAST_MESSAGES_AFTER_CHANGES,
+                    "delivery/.*|consumer/./num_pending",
+                    Excuses::hasOutdatedSelection),
             new Rule(
                     Difference.REMOVAL_WITH_ACK_ALL,
                     "consumer/./num_ack_pending",
@@ -151,19 +193,27 @@ final class Excuses {
             new Rule(
                     Difference.NEXT_WITHOUT_ACKS,
                     "delivery/.*\\d",
-                    it -> it.has("503", ".*") && it.setting("ack_policy").equals("none")),
+                    it -> it.isAt("NXT")
+                            && it.has("503", ".*")
+                            && it.setting("ack_policy").equals("none")),
             new Rule(
                     Difference.UNPINNED_ADVISORY,
                     "consumer/.*/pinned_client_id|delivery/.*\\d",
                     it -> it.follows("pinned_client.*pull")
                             && it.isAt("^(create|update) [A-C]")
-                            && it.hasChanged("config/priority_policy")),
-            new Rule(Difference.CHANGED_PRIORITY_POLICY, "delivery/.*\\d", Excuses::hasPulledUnderAnotherPolicy),
+                            && it.hasChanged("config/priority_policy")
+                            && hasDeliveredNoFewer(it)),
+            new Rule(
+                    Difference.CHANGED_PRIORITY_POLICY,
+                    "delivery/.*\\d",
+                    it -> hasPulledUnderAnotherPolicy(it) && hasDeliveredNoFewer(it)),
             new Rule(
                     Difference.IMPLIED_SETTINGS,
                     "reply/0",
                     it -> (it.has("ok", ".*counter stream cannot use message TTLs") && it.isAt("marker"))
-                            || (it.has(".*scheduling cannot use discard new", ".*") && it.follows("sealed"))),
+                            || (it.has(".*(scheduling cannot use discard new|cancel deny purge)", ".*")
+                                    && it.follows("sealed")
+                                    && it.follows("marker|schedules"))),
             new Rule(
                     Difference.NO_WAIT_AT_LIMIT,
                     "delivery/.*\\d",
@@ -191,7 +241,11 @@ final class Excuses {
             new Rule(
                     Difference.LAST_DELIVERY,
                     "advisory/CONSUMER.MAX_DELIVERIES/.*\\d",
-                    it -> it.has(Mismatch.ABSENT, "ok") && it.isAt(DUE + "|max_deliver")),
+                    it -> it.has(Mismatch.ABSENT, "ok")
+                            && it.isAt(DUE + "|max_deliver")
+                            && it.setting("max_deliver").matches("[1-9]")
+                            && Mismatch.number(it.ours().get(it.name() + "/deliveries"))
+                                    >= Mismatch.number(it.setting("max_deliver"))),
             new Rule(
                     Difference.REMOVED_WHILE_PENDING,
                     "consumer/./num_(pending|ack_pending|redelivered)",
@@ -203,29 +257,58 @@ final class Excuses {
             new Rule(
                     Difference.PURGE_AND_REDELIVERY,
                     "delivery/.*\\d",
-                    it -> isRedelivery(it, it.ours()) && it.follows(DUE + ".*(" + PURGE + ")")),
+                    it -> isRedelivery(it, it.ours()) && it.follows(dueAt(it) + ".*(" + PURGE + ")")),
             new Rule(
                     Difference.LATE_PROGRESS,
                     "delivery/.*\\d",
-                    it -> isRedelivery(it, it.reference()) && it.follows(DUE + ".*\\+WPI")));
+                    it -> isRedelivery(it, it.reference())
+                            && it.follows(dueAt(it) + ".*ack " + it.consumer() + ".. \\+WPI")));
 
     private Excuses() {}
 
     static Optional<Difference> ofValue(Mismatch mismatch) {
-        return find(OF_VALUES, List.of(mismatch));
+        return find(OF_VALUES, mismatch);
     }
 
-    /** One of the mismatches is the cause, and the others are its effects. */
-    static Optional<Difference> ofStates(List<Mismatch> mismatches) {
-        return find(OF_STATES, mismatches);
+    /** Empty unless each mismatch has an excuse, or can be the effect of a mismatch that has one. */
+    static Set<Difference> ofStates(List<Mismatch> mismatches) {
+        Set<Difference> excuses = new TreeSet<>();
+        List<Mismatch> open = new ArrayList<>(mismatches);
+        for (Mismatch cause : mismatches) {
+            find(OF_STATES, cause).ifPresent(excuse -> {
+                excuses.add(excuse);
+                open.removeIf(effect -> canCause(cause, effect));
+            });
+        }
+        return open.isEmpty() ? excuses : Set.of();
     }
 
-    private static Optional<Difference> find(List<Rule> rules, List<Mismatch> mismatches) {
+    /** A difference in one consumer explains none in another consumer, and no message that only nats-server has. */
+    private static boolean canCause(Mismatch cause, Mismatch effect) {
+        if (cause.name().matches("(stream|reply)/.*")) {
+            return true;
+        } else if (cause.name().startsWith("copy")) {
+            return effect.name().startsWith("copy");
+        }
+        return effect.name().matches("(stream|reply)/.*")
+                ? !effect.at("stream/state/messages").isLower()
+                : effect.consumer().equals(cause.consumer());
+    }
+
+    private static Optional<Difference> find(List<Rule> rules, Mismatch it) {
         return rules.stream()
-                .filter(rule ->
-                        mismatches.stream().anyMatch(it -> it.name().matches(rule.names) && rule.condition.test(it)))
+                .filter(rule -> rule.names.matcher(it.name()).matches() && rule.condition.test(it))
                 .map(Rule::difference)
                 .findFirst();
+    }
+
+    /** A pattern for the steps that make messages of this consumer due. */
+    private static String dueAt(Mismatch it) {
+        return "(ack " + it.consumer() + ".. -NAK|expire " + it.consumer() + ")";
+    }
+
+    private static boolean hasDeliveredNoFewer(Mismatch it) {
+        return !it.at("consumer/" + it.consumer() + "/delivered/consumer_seq").isLower();
     }
 
     private static boolean isRedelivery(Mismatch it, Map<String, String> values) {
@@ -242,12 +325,38 @@ final class Excuses {
                         .noneMatch(it::isStored);
     }
 
-    /** Whether a consumer is positioned beyond the message that was just published. */
-    private static boolean isBeforeAStart(Mismatch it) {
-        long published = Mismatch.number(it.reference().get("stream/state/last_seq"));
-        return it.before().entrySet().stream()
-                .anyMatch(value -> value.getKey().matches("consumer/./delivered/stream_seq")
-                        && Mismatch.number(value.getValue()) >= published);
+    private static boolean hasOutdatedSelection(Mismatch it) {
+        String policy = it.setting("deliver_policy");
+        boolean hasRemovals = Mismatch.number(it.reference().get("stream/state/messages"))
+                < Mismatch.number(it.reference().get("stream/state/last_seq"));
+        return policy.startsWith("last")
+                && (it.hasChangedFilter()
+                        || it.follows("RESET.S." + it.consumer())
+                        || (policy.equals("last_per_subject") && hasRemovals && hasDeliveredNoFewer(it)));
+    }
+
+    /** No consumer misses a message, and nats-server is known to leave one behind here. */
+    private static boolean hasRemovedUnneededMessage(Mismatch it) {
+        if (!it.isLower()
+                || !it.at("stream/config/retention").actual().equals("interest")
+                || !namesOf(it, "consumer/./(num_(pending|ack_pending)|delivered/consumer_seq)")
+                        .allMatch(it::agreesOn)) {
+            return false;
+        }
+        long lastBefore = Mismatch.number(it.before().get("stream/state/last_seq"));
+        boolean isAhead = namesOf(it, "consumer/./delivered/stream_seq")
+                .anyMatch(name ->
+                        Mismatch.number((it.isAt("RESET") ? it.reference() : it.before()).get(name)) > lastBefore);
+        boolean isOlderWithoutAcks = it.follows("update S [^\n]*'interest'.*\n")
+                && namesOf(it, "consumer/./config/ack_policy")
+                        .anyMatch(name -> it.at(name).expected().equals("none"));
+        boolean hasLeftExhausted =
+                it.isAt("CONSUMER.DELETE|^expire.*inactive|filter_subject") && it.follows("max_deliver':\\d.*" + DUE);
+        return isAhead || isOlderWithoutAcks || hasLeftExhausted;
+    }
+
+    private static Stream<String> namesOf(Mismatch it, String pattern) {
+        return it.reference().keySet().stream().filter(name -> name.matches(pattern));
     }
 
     private static boolean hasPulledUnderAnotherPolicy(Mismatch it) {

@@ -11,8 +11,9 @@ import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.systemtests.fixture.RawNatsClient;
 import io.stanchion.systemtests.fixture.RawNatsClient.RawMessage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +28,18 @@ import java.util.stream.Stream;
 final class HistoryClient implements AutoCloseable {
     /** Any time but the constants of the generator and the zero times. */
     private static final Pattern TIME = Pattern.compile("20(?!01|99)\\d\\d-\\d\\d-\\d\\dT[\\d:.]+Z|\\b\\d{19}\\b");
+
+    private static final int TIME_CHARS_MIN = 19;
     /** Only the presence of these values is compared. */
     private static final Set<String> RANDOM =
             Set.of("id", "ack_time", "pause_remaining", "pinned_id", "pinned_client_id", "Nats-Pin-Id");
 
+    /** These depend on when a copy learns of skipped messages, or contain the identity of its origin. */
+    private static final Pattern COPY_PROGRESS =
+            Pattern.compile("copy/(first_|last_|num_deleted|bytes|last/hdrs).*|reply/0/(mirror|sources).*");
+
+    private static final Pattern REPLY_COUNTERS =
+            Pattern.compile("reply/0/(delivered|ack_floor|num_|priority_groups).*");
     private static final AtomicLong LAST_INBOX = new AtomicLong();
 
     private final RawNatsClient client;
@@ -40,21 +49,30 @@ final class HistoryClient implements AutoCloseable {
     private final Map<String, JetStreamInbox> inboxes = new TreeMap<>();
     /** Since the present step began. */
     private final Map<String, List<JetStreamFrame>> received = new TreeMap<>();
-    /** Of the present consumers. */
-    private final List<JetStreamFrame> deliveries = new ArrayList<>();
 
     private final Map<String, JsonNode> infos = new TreeMap<>();
+    private final Duration replyTimeout;
+    private final DeliveryLedger ledger = new DeliveryLedger();
     private int pulls;
+    private int batches;
+    private boolean hasCopy;
 
-    HistoryClient(RawNatsClient client) throws IOException {
+    HistoryClient(RawNatsClient client, Duration replyTimeout) throws IOException {
+        this.replyTimeout = replyTimeout;
         this.client = client;
         observations = newInbox();
+        deleteStreams();
         for (String events : List.of("ADVISORY.STREAM", "ADVISORY.CONSUMER", "METRIC")) {
             advisories.add(subscribe("$JS.EVENT." + events + ".>"));
         }
         inboxes.put("republished", subscribe("out.>"));
         inboxes.put("reply", newInbox());
-        observe();
+    }
+
+    /** Those of the previous history in this account, however that has ended. */
+    private void deleteStreams() throws IOException {
+        query("STREAM.DELETE.M", "");
+        query("STREAM.DELETE.S", "");
     }
 
     private JetStreamInbox subscribe(String subject) throws IOException {
@@ -84,9 +102,15 @@ final class HistoryClient implements AutoCloseable {
         switch (step.verb()) {
             case API -> {
                 request(API + target, step.body());
-                deliveries.removeIf(delivery -> target.equals("CONSUMER.RESET.S." + consumerOf(delivery)));
+                if (target.startsWith("CONSUMER.RESET")
+                        && received.getOrDefault("reply", List.of()).stream()
+                                .anyMatch(reply -> reply.body().contains("reset_seq")
+                                        && !reply.body().contains("err_code"))) {
+                    ledger.forget(target::endsWith);
+                }
             }
             case PUBLISH -> request(target, step.body(), step.headers().toArray(String[]::new));
+            case BATCH -> publishBatch(step);
             case CREATE -> configure(target, "CREATE", defaults(target).setAll(step.fields()));
             case UPDATE, EXPIRE -> {
                 ObjectNode present =
@@ -110,16 +134,36 @@ final class HistoryClient implements AutoCloseable {
         }
     }
 
+    private void publishBatch(Step step) throws IOException, InterruptedException {
+        String[] subjects = step.target().split(",", -1);
+        batches++;
+        for (int i = 0; i < subjects.length; i++) {
+            List<String> headers = new ArrayList<>(subjects[i].endsWith("!") ? step.headers() : List.of());
+            headers.addAll(List.of("Nats-Batch-Id: b" + batches, "Nats-Batch-Sequence: " + (i + 1)));
+            String subject = subjects[i].replace("!", "");
+            if (i < subjects.length - 1) {
+                client.publishText(subject, null, step.body(), headers.toArray(String[]::new));
+            } else {
+                headers.add("Nats-Batch-Commit: 1");
+                request(subject, step.body(), headers.toArray(String[]::new));
+            }
+        }
+    }
+
     private static ObjectNode defaults(String name) {
-        String json = name.equals(Step.STREAM)
-                ? "{'name':'S','subjects':['s.>']}"
-                : "{'durable_name':'" + name + "','ack_wait':3600000000000}";
+        String json = switch (name) {
+            case Step.STREAM -> "{'name':'S','subjects':['s.>']}";
+            case Step.COPY -> "{'name':'M'}";
+            case Step.EPHEMERAL -> "{'name':'C','ack_wait':3600000000000,'inactive_threshold':3600000000000}";
+            default -> "{'durable_name':'" + name + "','ack_wait':3600000000000}";
+        };
         return (ObjectNode) JsonReply.parse(JsonReply.quoted(json)).json();
     }
 
     private void configure(String name, String action, JsonNode config) throws IOException, InterruptedException {
-        if (name.equals(Step.STREAM)) {
-            request(API + "STREAM." + action + ".S", config.toString());
+        hasCopy |= name.equals(Step.COPY);
+        if (Step.isStream(name)) {
+            request(API + "STREAM." + action + "." + name, config.toString());
         } else {
             request(
                     API + "CONSUMER.CREATE.S." + name,
@@ -127,22 +171,9 @@ final class HistoryClient implements AutoCloseable {
         }
     }
 
-    /** Empty if the consumer has made fewer deliveries. */
-    private Optional<JetStreamFrame> delivery(String consumer, int age) {
-        return deliveries.stream()
-                .filter(delivery -> consumerOf(delivery).equals(consumer))
-                .sorted(Comparator.comparingLong(JetStreamFrame::consumerSequence)
-                        .reversed())
-                .skip(age)
-                .findFirst();
-    }
-
-    private static String consumerOf(JetStreamFrame delivery) {
-        return delivery.reply().split("\\.", -1)[3];
-    }
-
     private void acknowledge(String consumer, int age, String body) throws IOException, InterruptedException {
-        Optional<JetStreamFrame> delivery = delivery(consumer, age);
+        Optional<JetStreamFrame> delivery = ledger.delivery(consumer, age);
+        delivery.ifPresent(frame -> ledger.onAck(frame, body, info(consumer)));
         if (delivery.isPresent() && body.startsWith("+NXT")) {
             pull(consumer, delivery.get().reply(), body);
         } else if (delivery.isPresent()) {
@@ -160,7 +191,7 @@ final class HistoryClient implements AutoCloseable {
     private void request(String subject, String body, String... headers) throws IOException, InterruptedException {
         JetStreamInbox inbox = inboxes.get("reply");
         client.publishText(subject, inbox.subject(), JsonReply.quoted(body), headers);
-        RawMessage reply = inbox.queue().poll(1, TimeUnit.SECONDS);
+        RawMessage reply = inbox.queue().poll(replyTimeout.toNanos(), TimeUnit.NANOSECONDS);
         if (reply != null) {
             receive("reply", JetStreamFrame.of(reply));
         }
@@ -175,20 +206,53 @@ final class HistoryClient implements AutoCloseable {
         infos.put(Step.STREAM, query("STREAM.INFO.S", "{'deleted_details':true,'subjects_filter':'>'}"));
         inboxes.forEach((name, inbox) -> take(inbox).forEach(frame -> receive(name, frame)));
         advisories.stream().flatMap(HistoryClient::take).forEach(this::receiveAdvisory);
-        deliveries.removeIf(delivery -> !infos.containsKey(consumerOf(delivery)));
+        ledger.forget(consumer -> !infos.containsKey(consumer));
+        consumers()
+                .forEach(info -> ledger.onObserved(
+                        info, info(Step.STREAM).at("/state/last_seq").asLong()));
 
-        Map<String, String> values = new TreeMap<>();
+        Map<String, String> values = new HashMap<>();
         infos.forEach((name, info) -> flatten(name.equals(Step.STREAM) ? "stream" : "consumer/" + name, info, values));
         received.forEach((name, frames) -> {
             for (int i = 0; i < frames.size(); i++) {
                 flatten(name + "/" + i, frames.get(i), values);
             }
         });
+        if (hasCopy) {
+            flatten("copy", query("STREAM.INFO.M", "{'subjects_filter':'>'}").path("state"), values);
+            flatten(
+                    "copy/last",
+                    query("STREAM.MSG.GET.M", "{'last_by_subj':'>'}").path("message"),
+                    values);
+            values.keySet().removeIf(COPY_PROGRESS.asMatchPredicate());
+        }
         if (received.keySet().stream().anyMatch(name -> name.startsWith("delivery"))) {
             // On both servers, the counters in a reply race with the deliveries that its request causes.
-            values.keySet().removeIf(name -> name.matches("reply/0/(delivered|ack_floor|num_|priority_groups).*"));
+            values.keySet().removeIf(REPLY_COUNTERS.asMatchPredicate());
         }
         return values;
+    }
+
+    /** The counters of the last observation that contradict what this client has received and acknowledged. It needs no other server. */
+    Map<String, String> audit() throws IOException {
+        Map<Long, String> stored = new TreeMap<>();
+        for (JsonNode message = messageAfter(0);
+                message.has("seq");
+                message = messageAfter(message.path("seq").asLong())) {
+            stored.put(message.path("seq").asLong(), message.path("subject").asText());
+        }
+        Map<String, String> faults = new TreeMap<>();
+        consumers().forEach(info -> faults.putAll(ledger.audit(info, stored)));
+        return faults;
+    }
+
+    private Stream<JsonNode> consumers() {
+        return infos.values().stream().filter(info -> info.has("delivered"));
+    }
+
+    private JsonNode messageAfter(long sequence) throws IOException {
+        return query("STREAM.MSG.GET.S", "{'next_by_subj':'>','seq':" + (sequence + 1) + "}")
+                .path("message");
     }
 
     private static Stream<JetStreamFrame> take(JetStreamInbox inbox) {
@@ -199,7 +263,10 @@ final class HistoryClient implements AutoCloseable {
 
     /** Advisories about different messages have no order. The reference is a single server, which elects no leaders. */
     private void receiveAdvisory(JetStreamFrame frame) {
-        if (!frame.subject().contains("LEADER_ELECTED")) {
+        // A batch whose commit has missed the subjects of the stream times out at any later step.
+        boolean isTimeout =
+                frame.subject().contains("BATCH_ABANDONED") && frame.body().contains("timeout");
+        if (!frame.subject().contains("LEADER_ELECTED") && !isTimeout) {
             String event =
                     frame.subject().replaceFirst("\\$JS\\.EVENT\\.\\w+\\.", "").replaceFirst("\\.S\\.", "/");
             receive(
@@ -212,7 +279,9 @@ final class HistoryClient implements AutoCloseable {
     private void receive(String name, JetStreamFrame frame) {
         received.computeIfAbsent(name, absent -> new ArrayList<>()).add(frame);
         if (frame.reply().startsWith("$JS.ACK.")) {
-            deliveries.add(frame);
+            ledger.onDelivery(frame);
+        } else if (name.contains("MAX_DELIVERIES")) {
+            ledger.onExhausted(frame.json().json());
         }
     }
 
@@ -264,13 +333,17 @@ final class HistoryClient implements AutoCloseable {
 
     private static void put(String name, String value, Map<String, String> values) {
         boolean isRandom = RANDOM.contains(name.substring(name.lastIndexOf('/') + 1));
-        values.put(name, isRandom ? "any" : TIME.matcher(value).replaceAll("now"));
+        values.put(
+                name,
+                isRandom
+                        ? "any"
+                        : value.length() < TIME_CHARS_MIN
+                                ? value
+                                : TIME.matcher(value).replaceAll("now"));
     }
 
     @Override
     public void close() throws IOException {
-        try (client) {
-            query("STREAM.DELETE.S", "");
-        }
+        client.close();
     }
 }

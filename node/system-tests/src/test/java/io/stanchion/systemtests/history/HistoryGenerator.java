@@ -53,7 +53,7 @@ final class HistoryGenerator {
             "'deliver_policy':'last_per_subject','filter_subject':'^'",
             "'deliver_policy':<'by_start_sequence','opt_start_seq':#;'by_start_time','opt_start_time':" + TIME + ">",
             "'max_deliver':<-1;1;2;3>",
-            "'max_ack_pending':<0;1;2;4>",
+            "'max_ack_pending':<-1;1;2;4>",
             "'backoff':[<;" + HOUR + ";" + HOUR + "," + HOUR + "0>]",
             "'headers_only':<true;false>",
             "'sample_freq':'<100;100;0>'",
@@ -89,11 +89,23 @@ final class HistoryGenerator {
             "api CONSUMER.PAUSE.S.% {<;'pause_until':" + TIME + ">}",
             "api CONSUMER.RESET.S.% {<;'seq':#>}",
             "<join;leave> %",
-            "expire % {'ack_wait':1000000}",
+            "batch <~!;~!,~;~,~!;~,~!,~;~!,~!> b",
+            "expire % {<'ack_wait':1000000;'ack_wait':1000000;'ack_wait':1000000;'inactive_threshold':200000000>}",
             "<expire S {'max_age':100000000,'duplicate_window':0};pull % {'batch':3,'expires':"
                     + Replay.SHORT_PULL_NANOS + "};api CONSUMER.UNPIN.S.% {'group':'g'}>");
 
+    private static final String ORIGIN = "{'name':'S'<;;,'opt_start_seq':#>"
+            + "<;,'filter_subject':'^';,'subject_transforms':[{'src':'s.*','dest':'m.$1'}]>}";
+
+    /**
+     * See {@link Difference#COPY_WITHOUT_CONSUMER} and {@link Difference#PUSH_WITHOUT_ACKS_UNDER_LIMIT}. A direct get goes to the origin or
+     * to its mirror at random.
+     */
+    private static final String NOT_WITH_COPY = ".*(retention|consumer_limits|DIRECT).*";
+
     private final SplittableRandom random;
+    private final boolean hasCopy;
+
     private final List<String> streamSettings;
     private final List<String> consumerSettings;
     private final List<String> headers;
@@ -103,14 +115,16 @@ final class HistoryGenerator {
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> created = new HashSet<>();
     private int published;
+    private boolean isCopying;
 
     private HistoryGenerator(long seed) {
         random = new SplittableRandom(seed);
+        hasCopy = random.nextInt(6) == 0;
         streamSettings = some(STREAM_SETTINGS, 4);
         consumerSettings = some(CONSUMER_SETTINGS, 4);
         headers = some(HEADERS, 3);
         actions = some(ACTIONS, 5);
-        consumers = List.of("A", "B", "C").subList(0, random.nextInt(1, 4));
+        consumers = some(List.of("A", "B", "C"), random.nextInt(1, 6));
         pushConsumers =
                 consumers.stream().filter(name -> random.nextInt(4) == 0).toList();
     }
@@ -140,19 +154,26 @@ final class HistoryGenerator {
             add("update S {" + any(streamSettings) + "}");
         } else if (percent < 72) {
             add("update % {" + any(consumerSettings) + "}");
-        } else if (percent < 73) {
+        } else if (hasCopy && percent < 80 && !isCopying) {
+            isCopying = true;
+            add(
+                    "create M {<'mirror':" + ORIGIN + ";'sources':[" + ORIGIN
+                            + "]><;;,'max_msgs':3;,'max_msgs_per_subject':1><;,'allow_rollup_hdrs':true><;,'allow_msg_ttl':true>}");
+        } else if (percent < 73 && !hasCopy) { // nats-server takes many seconds to notice a new origin
             add("api STREAM.DELETE.S");
             createStream();
         } else {
-            add(any(actions));
+            String action = any(actions);
+            add(action + (action.startsWith("batch") ? joinSome(" | ", headers, 4) : ""));
         }
     }
 
     private void createStream() {
         created.clear();
-        add("create S {'retention':'<limits;limits;interest;workqueue>'<;;;,'storage':'memory'>"
+        add("create S {'retention':'" + (hasCopy ? "limits" : "<limits;limits;interest;workqueue>")
+                + "'<;;;,'storage':'memory'>"
                 + ifUsed("Rollup", "allow_rollup_hdrs") + ifUsed("TTL", "allow_msg_ttl")
-                + ifUsed("DIRECT", "allow_direct")
+                + ifUsed("batch <", "allow_atomic") + ifUsed("DIRECT", "allow_direct")
                 + ifUsed("Schedule", "allow_msg_schedules") + joinSome(",", streamSettings, 2) + "}");
     }
 
@@ -211,7 +232,11 @@ final class HistoryGenerator {
     }
 
     private List<String> some(List<String> all, int countMax) {
-        return Stream.generate(() -> any(all)).limit(countMax).distinct().toList();
+        return Stream.generate(() -> any(all))
+                .filter(feature -> !hasCopy || !feature.matches(NOT_WITH_COPY))
+                .limit(countMax)
+                .distinct()
+                .toList();
     }
 
     private String any(List<String> all) {

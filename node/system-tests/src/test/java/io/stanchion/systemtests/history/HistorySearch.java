@@ -1,20 +1,25 @@
 package io.stanchion.systemtests.history;
 
 import io.stanchion.systemtests.fixture.ComparedServer;
+import io.stanchion.systemtests.history.Replay.Pace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -22,18 +27,16 @@ import java.util.stream.Stream;
 
 /** Runs histories side by side, each in an account of its own, on two long-lived servers. Thread-safe. */
 final class HistorySearch implements AutoCloseable {
-    private static final int ACCOUNTS = 16;
-    private static final Duration SETTLE_TIME = Duration.ofMillis(200);
-    /** A mismatch is a finding if a second run shows it for this long. Otherwise, a server was only slow. */
-    private static final Duration CONFIRMING_SETTLE_TIME = Duration.ofMillis(1_500);
-
+    private static final int ACCOUNTS = 32;
+    /** For each finding. The other accounts continue to search meanwhile. */
     private static final Duration SHRINKING_MAX = Duration.ofSeconds(Long.getLong("histories.shrink.seconds", 120));
 
     private final ComparedServer reference;
     private final ComparedServer ours;
     private final ExecutorService threads = Executors.newFixedThreadPool(ACCOUNTS);
-    /** The shortest history of each signature. */
-    private final Map<String, Finding> findings = new ConcurrentSkipListMap<>();
+    private final Consumer<String> report;
+    private final Set<String> signatures = ConcurrentHashMap.newKeySet();
+    private final List<Finding> findings = new CopyOnWriteArrayList<>();
 
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
 
@@ -58,7 +61,9 @@ final class HistorySearch implements AutoCloseable {
                 .collect(Collectors.joining("", "accounts {\n", "}\n"));
     }
 
-    HistorySearch(ComparedServer reference, ComparedServer ours) {
+    /** @param report gets each finding as soon as it is shrunk, on any thread */
+    HistorySearch(ComparedServer reference, ComparedServer ours, Consumer<String> report) {
+        this.report = report;
         this.reference = reference;
         this.ours = ours;
     }
@@ -66,57 +71,62 @@ final class HistorySearch implements AutoCloseable {
     /** Returns all distinct findings, shrunk. */
     List<Finding> search(LongStream seeds) throws InterruptedException, ExecutionException {
         forEach(seeds.iterator(), this::trySeed);
-        long deadline = System.nanoTime() + SHRINKING_MAX.toNanos();
-        forEach(
-                findings.entrySet().iterator(),
-                (user, entry) -> Shrinker.shrink(entry.getValue().history(), history -> {
-                    if (System.nanoTime() - deadline > 0) {
-                        return false;
-                    }
-                    Replay.Result result = replay(user, history, SETTLE_TIME);
-                    boolean fails = result.signature().equals(entry.getKey());
-                    if (fails) {
-                        findings.put(
-                                entry.getKey(), new Finding(entry.getValue().seed(), result.mismatches()));
-                    }
-                    return fails;
-                }));
-        return List.copyOf(findings.values());
+        return List.copyOf(findings);
     }
 
+    /** A mismatch is a finding if the history has one at every pace. Only the first finding of a signature is shrunk. */
     private void trySeed(String user, long seed) {
         List<Step> history = HistoryGenerator.historyOf(seed);
-        Replay.Result result = replay(user, history, SETTLE_TIME);
-        String signature = result.signature();
-        if (!signature.isEmpty() && !findings.containsKey(signature)) {
-            result = replay(user, history, CONFIRMING_SETTLE_TIME);
-            if (!result.signature().equals(signature)) {
-                counts.merge("not reproduced: " + signature, 1, Integer::sum);
+        Replay.Result result = replay(user, history, Pace.FAST);
+        for (Pace pace : List.of(Pace.SLOW, Pace.SLOWEST)) {
+            String signature = result.signature();
+            if (!signature.isEmpty() && (pace == Pace.SLOW || !signatures.contains(signature))) {
+                result = replay(user, history, pace);
+                if (!result.signature().equals(signature)) {
+                    counts.merge("not reproduced: " + signature, 1, Integer::sum);
+                }
             }
         }
         counts.merge("histories", 1, Integer::sum);
         counts.merge("steps", result.steps(), Integer::sum);
         result.excused().forEach(id -> counts.merge("intended: " + id, 1, Integer::sum));
-        if (!result.mismatches().isEmpty()) {
-            counts.merge("found: " + result.signature(), 1, Integer::sum);
-            findings.merge(
-                    result.signature(),
-                    new Finding(seed, result.mismatches()),
-                    (known, found) -> found.history().size() < known.history().size() ? found : known);
+        if (result.mismatches().isEmpty()) {
+            return;
         }
+        counts.merge("found: " + result.signature(), 1, Integer::sum);
+        if (signatures.add(result.signature())) {
+            Finding finding = new Finding(seed, shrink(user, result).mismatches());
+            findings.add(finding);
+            report.accept(finding.toString());
+        } else {
+            report.accept("# seed " + seed + " again: " + result.signature() + "\n");
+        }
+    }
+
+    /** Returns the whole history if a late server has misled the shrinking. */
+    private Replay.Result shrink(String user, Replay.Result found) {
+        long deadline = System.nanoTime() + SHRINKING_MAX.toNanos();
+        List<Step> shortest = Shrinker.shrink(
+                found.mismatches().get(0).history(),
+                history -> System.nanoTime() - deadline < 0
+                        && replay(user, history, Pace.FAST).signature().equals(found.signature()));
+        Replay.Result shrunk = replay(user, shortest, Pace.SLOW);
+        return shrunk.signature().equals(found.signature()) ? shrunk : found;
     }
 
     /** How many histories and steps were compared, and how many histories had each result. */
     String summary() {
         return counts.entrySet().stream()
+                .sorted(Comparator.comparing(count -> !count.getKey().contains(":")))
                 .map(count -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining("\n"));
     }
 
-    private Replay.Result replay(String user, List<Step> history, Duration settleTime) {
-        try (HistoryClient expected = new HistoryClient(reference.connect(user));
-                HistoryClient actual = new HistoryClient(ours.connect(user))) {
-            return new Replay(expected, actual, settleTime).run(history);
+    private Replay.Result replay(String user, List<Step> history, Pace pace) {
+        Duration replyTimeout = pace.settleTime.plusSeconds(1);
+        try (HistoryClient expected = new HistoryClient(reference.connect(user), replyTimeout);
+                HistoryClient actual = new HistoryClient(ours.connect(user), replyTimeout)) {
+            return new Replay(expected, actual, pace).run(history);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -2,6 +2,9 @@ package io.stanchion.systemtests.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stanchion.systemtests.fixture.JetStreamFrame;
+import io.stanchion.systemtests.fixture.JsonReply;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +25,7 @@ class HistoryToolsTest {
         List<Mismatch> mismatches =
                 Mismatch.between(history("create S {}", "create A {}", step), reference, reference, ours);
         return Excuses.ofValue(mismatches.get(0)).isPresent()
-                || Excuses.ofStates(mismatches).isPresent();
+                || !Excuses.ofStates(mismatches).isEmpty();
     }
 
     @Test
@@ -73,5 +76,37 @@ class HistoryToolsTest {
                 .isFalse();
         assertThat(isExcused("publish s.a x | Nats-TTL: 2h", "reply/0", "ok", "error 10165"))
                 .isFalse();
+    }
+
+    @Test
+    void shouldNotExcuseALostMessageOrAnotherConsumerWithTheDifferenceOfOneConsumer() {
+        List<Step> history = history("create S {}", "api STREAM.PURGE.S {'keep':1}");
+        Map<String, String> reference =
+                Map.of("consumer/A/num_pending", "1", "consumer/B/num_waiting", "1", "stream/state/messages", "1");
+        for (String other : reference.keySet()) {
+            Map<String, String> ours = new TreeMap<>(reference);
+            ours.put("consumer/A/num_pending", "0");
+            ours.put(other, "0");
+
+            assertThat(Excuses.ofStates(Mismatch.between(history, reference, reference, ours)))
+                    .as(other)
+                    .hasSize(other.contains("A") ? 1 : 0);
+        }
+    }
+
+    @Test
+    void shouldFindForgottenAndSkippedMessagesWithoutTheReference() {
+        JsonNode info = JsonReply.parse(JsonReply.quoted(
+                        "{'name':'A','num_ack_pending':1,'num_pending':0,'ack_floor':{'stream_seq':2}}"))
+                .json();
+        DeliveryLedger ledger = new DeliveryLedger();
+        ledger.onObserved(info, 0);
+        ledger.onDelivery(new JetStreamFrame("s.a", "$JS.ACK.S.A.1.1.1.0.0", "", ""));
+        ledger.onDelivery(new JetStreamFrame("s.a", "$JS.ACK.S.A.1.3.2.0.0", "", ""));
+
+        assertThat(ledger.audit(info, Map.of(3L, "s.a"))).isEmpty();
+        assertThat(ledger.audit(info, Map.of(1L, "s.a", 2L, "s.a", 3L, "s.a", 4L, "s.a")))
+                .containsOnlyKeys(
+                        "audit/A/num_ack_pending", "audit/A/ack_floor", "audit/A/skipped", "audit/A/num_pending");
     }
 }

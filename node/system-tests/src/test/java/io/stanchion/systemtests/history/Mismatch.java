@@ -26,7 +26,7 @@ record Mismatch(
 
     /** A cause comes before its effects. */
     private static final List<String> ORDER =
-            List.of("reply", "stream", "delivery", "consumer", "republished", "advisory");
+            List.of("reply", "stream", "delivery", "consumer", "copy", "republished", "advisory");
 
     /** If a whole message or object differs, its parts are left out. */
     static List<Mismatch> between(
@@ -38,7 +38,7 @@ record Mismatch(
                 .toList();
         return names.stream()
                 .filter(name -> names.stream().noneMatch(whole -> name.startsWith(whole + "/")))
-                .sorted(Comparator.comparing(name -> ORDER.indexOf(name.replaceFirst("/.*", ""))))
+                .sorted(Comparator.comparing(name -> ORDER.indexOf(name.split("/", 2)[0])))
                 .map(name -> new Mismatch(history, name, before, reference, ours))
                 .toList();
     }
@@ -58,6 +58,15 @@ record Mismatch(
     /** Whether the two values match these patterns. */
     boolean has(String expected, String actual) {
         return expected().matches(expected) && actual().matches(actual);
+    }
+
+    /** Another value after the same step. It need not differ. */
+    Mismatch at(String other) {
+        return new Mismatch(history, other, before, reference, ours);
+    }
+
+    boolean agreesOn(String other) {
+        return at(other).expected().equals(at(other).actual());
     }
 
     boolean isLower() {
@@ -123,7 +132,8 @@ record Mismatch(
     /** Mismatches with one signature count as one finding. */
     String signature() {
         String values = name.matches("(reply|delivery|advisory).*/\\d+") ? ": " + expected() + " / " + actual() : "";
-        return (step().kind() + ", " + name + values).replaceAll("/[A-C]\\b|[/ ]\\d{1,2}\\b", "");
+        String cause = name.matches("audit.*|failure") ? "" : step().kind() + ", ";
+        return (cause + name + values).replaceAll("/[A-C]\\b|[/ ]\\d{1,2}\\b", "");
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.stanchion.systemtests.fixture.JetStreamServer;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
 import io.stanchion.testkit.Suite;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The same random JetStream histories on nats-server and on Stanchion. {@code -Dhistories.seconds=N} gives each test fresh seeds for that time. */
 @InSuite(Suite.REFERENCE)
 class RandomHistoriesIT {
+    private static final Logger log = LoggerFactory.getLogger(RandomHistoriesIT.class);
+
     /** Dynamic tests have no timeout, so a search can take any time. */
     @TestFactory
     DynamicTest shouldBehaveLikeNatsServerOnOneNode() {
@@ -30,17 +36,24 @@ class RandomHistoriesIT {
     }
 
     private static void search(JetStreamServer.Kind kind, int count) throws Exception {
-        try (ComparedServer reference = ComparedServer.start(JetStreamServer.Kind.REFERENCE, HistorySearch.accounts());
+        Path path = Path.of("target", "histories-" + kind.name().toLowerCase(Locale.ROOT) + ".txt");
+        try (PrintStream file = new PrintStream(Files.newOutputStream(path), true, StandardCharsets.UTF_8);
+                ComparedServer reference =
+                        ComparedServer.start(JetStreamServer.Kind.REFERENCE, HistorySearch.accounts());
                 ComparedServer ours = ComparedServer.start(kind, HistorySearch.accounts());
-                HistorySearch search = new HistorySearch(reference, ours)) {
+                HistorySearch search = new HistorySearch(reference, ours, text -> print(file, text))) {
             List<HistorySearch.Finding> findings = search.search(seeds(count));
-            String report = search.summary() + "\n\n"
-                    + findings.stream().map(Object::toString).collect(Collectors.joining("\n"));
-            Files.writeString(Path.of("target", "histories-" + kind.name().toLowerCase(Locale.ROOT) + ".txt"), report);
+            print(file, search.summary() + "\n" + findings.size() + " findings");
             if (!findings.isEmpty()) {
+                String report = findings.stream().map(Object::toString).collect(Collectors.joining("\n"));
                 throw Seeds.failure(RandomHistoriesIT.class, findings.get(0).seed(), new AssertionError(report));
             }
         }
+    }
+
+    private static void print(PrintStream file, String text) {
+        file.println(text);
+        log.warn("random histories:\n{}", text);
     }
 
     private static LongStream seeds(int count) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -24,9 +23,26 @@ final class Replay {
 
     private final HistoryClient reference;
     private final HistoryClient ours;
-    private final Duration settleTime;
+    private final Pace pace;
     private final Set<Difference> excused = new TreeSet<>();
     private Map<String, String> expected = Map.of();
+
+    /** A slower pace rules out that a server was only late. */
+    enum Pace {
+        FAST(200, 0),
+        SLOW(1_000, 20),
+        SLOWEST(4_000, 200);
+
+        /** How long the servers may disagree. */
+        final Duration settleTime;
+        /** After each step. Without it, the servers may agree because neither has begun its asynchronous work. */
+        final Duration pause;
+
+        Pace(long settleMillis, long pauseMillis) {
+            settleTime = Duration.ofMillis(settleMillis);
+            pause = Duration.ofMillis(pauseMillis);
+        }
+    }
 
     /**
      * @param steps how many steps were compared
@@ -40,27 +56,42 @@ final class Replay {
         }
     }
 
-    /** @param settleTime how long the servers may disagree */
-    Replay(HistoryClient reference, HistoryClient ours, Duration settleTime) {
+    Replay(HistoryClient reference, HistoryClient ours, Pace pace) {
         this.reference = reference;
         this.ours = ours;
-        this.settleTime = settleTime;
+        this.pace = pace;
     }
 
     Result run(List<Step> history) throws IOException, InterruptedException {
+        letElapse(pace.pause);
+        reference.observe(); // takes the last advisories of the previous history
+        ours.observe();
         for (int steps = 1; steps <= history.size(); steps++) {
-            perform(history.get(steps - 1));
-            List<Mismatch> mismatches = compare(history.subList(0, steps));
+            List<Step> done = history.subList(0, steps);
+            perform(done.get(steps - 1));
+            letElapse(pace.pause);
+            List<Mismatch> mismatches = compare(done);
             if (!mismatches.isEmpty()) {
-                Optional<Difference> excuse = Excuses.ofStates(mismatches);
-                excuse.ifPresent(excused::add);
-                return new Result(steps, excuse.isPresent() ? List.of() : mismatches, excused);
+                Set<Difference> excuses = Excuses.ofStates(mismatches);
+                excused.addAll(excuses);
+                return excuses.isEmpty() ? new Result(steps, mismatches, excused) : audit(done);
             } else if (reference.info(Step.STREAM).has("error")
-                    && history.get(steps - 1).verb() == Step.Verb.PUBLISH) {
-                return new Result(steps, List.of(), excused); // both have refused to create the stream
+                    && done.get(steps - 1).verb() == Step.Verb.PUBLISH) {
+                return audit(done); // both have refused to create the stream
             }
         }
-        return new Result(history.size(), List.of(), excused);
+        return audit(history);
+    }
+
+    /** An observation takes several requests, so a late delivery can fall between them. */
+    private Result audit(List<Step> history) throws IOException {
+        Map<String, String> faults = ours.audit();
+        if (!faults.isEmpty()) {
+            letElapse(pace.settleTime);
+            ours.observe();
+            faults = ours.audit();
+        }
+        return new Result(history.size(), Mismatch.between(history, Map.of(), Map.of(), faults), excused);
     }
 
     private void perform(Step step) throws IOException, InterruptedException {
@@ -74,6 +105,8 @@ final class Replay {
         ours.perform(step);
         if (step.body().contains("'expires':" + SHORT_PULL_NANOS)) {
             letElapse(Duration.ofNanos(SHORT_PULL_NANOS));
+        } else if (step.target().equals(Step.COPY)) {
+            letElapse(pace.settleTime.plusMillis(300)); // nats-server begins to copy after a random delay
         }
     }
 
@@ -83,7 +116,9 @@ final class Replay {
         boolean hasMessages = info.path("num_ack_pending").asInt()
                         + info.at("/state/messages").asInt()
                 > 0;
-        if (!hasMessages
+        boolean isDeletion = step.body().contains("inactive_threshold");
+        if (info.isMissingNode()
+                || hasMessages == isDeletion
                 || info.path("num_waiting").asInt() > 0
                 || info.has("push_bound")
                 || info.path("config").has("subject_delete_marker_ttl")) {
@@ -91,7 +126,8 @@ final class Replay {
         }
         reference.perform(step);
         ours.perform(step);
-        letElapse(step.target().equals(Step.STREAM) ? settleTime.plusMillis(600) : settleTime);
+        // nats-server adds up to a second to the threshold.
+        letElapse(pace.settleTime.plusMillis(isDeletion ? 1_200 : step.target().equals(Step.STREAM) ? 600 : 0));
         Step restore = new Step(Step.Verb.UPDATE, step.target(), "{}", List.of());
         for (HistoryClient client : List.of(reference, ours)) {
             client.beginStep(); // the state in the first reply depends on timing
@@ -101,13 +137,18 @@ final class Replay {
 
     /** Elapsed time is an input of these steps. A server that is later than this causes a mismatch, which a run with more time does not confirm. */
     private static void letElapse(Duration time) {
-        await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(time).until(() -> true);
+        if (!time.isZero()) {
+            await().pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(time)
+                    .until(() -> true);
+        }
     }
 
     private List<Mismatch> compare(List<Step> history) {
         Map<String, String> before = expected;
-        long deadline = System.nanoTime() + settleTime.toNanos();
-        List<Mismatch> mismatches = new ArrayList<>();
+        long deadline = System.nanoTime() + pace.settleTime.toNanos();
+        List<Mismatch> open = new ArrayList<>();
         await().pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
@@ -116,13 +157,12 @@ final class Replay {
                     boolean isLast = System.nanoTime() - deadline > 0;
                     Map<String, String> actual = ours.observe();
                     expected = reference.observe();
-                    mismatches.clear();
-                    mismatches.addAll(Mismatch.between(history, before, expected, actual));
-                    return isLast || mismatches.stream().map(Excuses::ofValue).allMatch(Optional::isPresent);
+                    open.clear();
+                    for (Mismatch mismatch : Mismatch.between(history, before, expected, actual)) {
+                        Excuses.ofValue(mismatch).ifPresentOrElse(excused::add, () -> open.add(mismatch));
+                    }
+                    return isLast || open.isEmpty();
                 });
-        List<Mismatch> open = new ArrayList<>();
-        mismatches.forEach(
-                mismatch -> Excuses.ofValue(mismatch).ifPresentOrElse(excused::add, () -> open.add(mismatch)));
         return open;
     }
 }

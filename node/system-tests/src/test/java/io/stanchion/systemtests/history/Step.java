@@ -12,13 +12,19 @@ import java.util.stream.Collectors;
  * Each step is possible in any state, so a history stays valid when steps are removed.
  */
 record Step(Verb verb, String target, String body, List<String> headers) {
-    /** As a target, the stream. Other names are consumers. */
+    /** As a target, the stream. The consumers are {@code A}, {@code B} and {@code C}. */
     static final String STREAM = "S";
+    /** A second stream, which mirrors or sources the first. */
+    static final String COPY = "M";
+    /** The consumer without a durable name. */
+    static final String EPHEMERAL = "C";
 
     enum Verb {
         /** Sends the body to the target under {@code $JS.API}. */
         API,
         PUBLISH,
+        /** Publishes an atomic batch to subjects such as {@code s.a,s.b!}. The messages with {@code !} get the headers. */
+        BATCH,
         /** Creates the target with the settings in the body. A consumer that exists gets these settings. */
         CREATE,
         /** Reads the configuration of the target, changes the settings in the body, and sends it back. */
@@ -44,12 +50,16 @@ record Step(Verb verb, String target, String body, List<String> headers) {
                 parts.subList(1, parts.size()));
     }
 
+    static boolean isStream(String name) {
+        return name.equals(STREAM) || name.equals(COPY);
+    }
+
     /** Steps of one kind probably fail for the same reason. */
     String kind() {
         return verb
                 + switch (verb) {
                     case API -> " " + target.replaceFirst("\\.S\\b.*", "");
-                    case CREATE, UPDATE, EXPIRE -> target.equals(STREAM) ? " stream" : " consumer";
+                    case CREATE, UPDATE, EXPIRE -> isStream(target) ? " stream" : " consumer";
                     case ACK -> " " + body.replaceFirst(" .*", "");
                     default -> "";
                 };
