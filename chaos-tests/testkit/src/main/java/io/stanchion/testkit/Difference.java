@@ -343,7 +343,7 @@ public enum Difference {
     PURGE_BEYOND_END(
             Area.STREAMS,
             "Continues at any `seq` of a purge that is beyond the end of the stream.",
-            "Continues after the last sequence if `seq` is above 2^62, and in a mirror or an exposed channel. Removes the same messages.",
+            "Continues after the last sequence if `seq` is above 2^61, and in a mirror or an exposed channel. Removes the same messages.",
             "The sequences would run out, a mirror would skip messages, and a channel has no gaps."),
     DUPLICATE_BEFORE_EXPECTATIONS(
             Area.STREAMS,
@@ -369,7 +369,7 @@ public enum Difference {
             Area.STREAMS,
             "With `interest`, can keep a message that all matching consumers have passed or start after, until a periodic cleanup in a cluster. That cleanup also removes older messages without a consumer.",
             "Removes such a message at once. Has no periodic cleanup of the messages that [an update to `interest`](jetstream.md#streams) has kept.",
-            "No consumer would get that message. The content of the stream does not depend on when a cleanup runs."),
+            "No present consumer would get that message. The content of the stream does not depend on when a cleanup runs."),
     MULTI_LAST_BEYOND_END(
             Area.STREAMS,
             "Can answer `multi_last` with `404 No Results` if no message is stored at `up_to_seq`.",
@@ -377,8 +377,8 @@ public enum Difference {
             "These messages exist."),
     IMPLIED_SETTINGS(
             Area.STREAMS,
-            "Accepts counters with delete markers, and the sealing of a stream with schedules or delete markers. It then refuses the configuration that it reports.",
-            "Refuses counters with delete markers, and accepts updates of such a sealed stream.",
+            "Accepts counters with delete markers, and the sealing of a stream with schedules or delete markers. It then refuses the configuration that it reports, and any update of a sealed stream without `deny_delete` and `deny_purge`.",
+            "Refuses counters with delete markers, and accepts these updates of a sealed stream. Deletes and purges stay denied.",
             "A configuration that was read back must be valid."),
     REMOVAL_IN_STEPS(
             Area.STREAMS,
@@ -493,7 +493,7 @@ public enum Difference {
     POSITION_OVER_GAPS(
             Area.CONSUMERS,
             "Moves `delivered` and `ack_floor` over removed, filtered and exhausted messages only at some events, such as a purge.",
-            "Reports the floor just below the oldest unacknowledged message, and both positions at least at the start of the stream.",
+            "Reports the floor just below the oldest unacknowledged message, and both positions at least at the start of the stream. A reset without `seq` returns to that floor, and so not to such messages below it.",
             "The positions follow from the present state."),
     LAST_ACK_TIME(
             Area.CONSUMERS,
@@ -527,7 +527,7 @@ public enum Difference {
             "It cannot be delivered again, and would hold a place in `max_ack_pending`."),
     PURGE_AND_REDELIVERY(
             Area.CONSUMERS,
-            "At a purge or a rollup, forgets which remaining messages are due, and can forget that they are unacknowledged or exhausted.",
+            "At a purge or a rollup, forgets which remaining messages are due, and can forget that they are unacknowledged or exhausted. Can ignore their NAKs afterwards.",
             "Keeps the state of the messages that remain.",
             "They would be redelivered late or never."),
     REMOVAL_WITH_ACK_ALL(
@@ -560,6 +560,11 @@ public enum Difference {
             "Can deliver a message before the rest of its atomic batch is stored, and before the limits or a rollup have applied.",
             "Delivers afterwards, so `num_pending` counts the whole batch. Does not deliver a message that the same publish has removed again.",
             "A publish is applied at once. In nats-server, the result depends on a race."),
+    UNUSABLE_PIN(
+            Area.CONSUMERS,
+            "Pins a pull that names no group, such as `+NXT`. Sends `PINNED` also for a pull whose `max_bytes` is too small.",
+            "Pins only a pull that names a group and gets a message.",
+            "A pin that no client renews would block the other clients."),
     CHANGED_PRIORITY_POLICY(
             Area.CONSUMERS,
             "Keeps the pin and the order of the waiting pulls when an update changes `priority_policy`.",

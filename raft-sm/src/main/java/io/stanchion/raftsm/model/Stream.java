@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs.
  */
 public sealed class Stream permits ChannelBackedStream {
+    /** A purge up to a later sequence means all messages. Consumers could not start at the messages that follow. */
+    private static final long SKIPPED_TO_MAX = 1L << 61;
+
     private final Streams streams;
     private final Channel channel;
     private final String account;
@@ -377,7 +380,7 @@ public sealed class Stream permits ChannelBackedStream {
     private boolean skipsSequences(PurgeProto request) {
         return request.getMaySkip()
                 && request.getSequence() > content.last + 1
-                && request.getSequence() <= Streams.FIRST_SEQUENCE_MAX
+                && request.getSequence() <= SKIPPED_TO_MAX
                 && SubjectFilter.of(request.getFilter()).isAll()
                 && !config.hasMirror();
     }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Streams {
     /** The greatest first sequence. Leaves room for more messages than a stream can ever get. */
-    static final long FIRST_SEQUENCE_MAX = 1L << 62;
+    private static final long FIRST_SEQUENCE_MAX = 1L << 62;
 
     /** Spreads the bits of a time, whose lowest digits may always be the same. */
     private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;

@@ -442,7 +442,7 @@ class StreamTest {
         apply(StreamCommands.purge(purge));
         purge.setMaySkip(true);
         apply(StreamCommands.purge(purge.clone().setFilter("s.*")));
-        apply(StreamCommands.purge(purge.clone().setSequence(Long.MAX_VALUE)));
+        apply(StreamCommands.purge(purge.clone().setSequence(1L << 62)));
         assertThat(apply(publish(1, i -> "s.a")).getFirstSequence()).isOne();
 
         assertThat(apply(StreamCommands.purge(purge)).getPurged()).isOne();

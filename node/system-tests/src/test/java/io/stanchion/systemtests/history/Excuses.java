@@ -102,6 +102,11 @@ final class Excuses {
                     "advisory/STREAM.BATCH_ABANDONED.*",
                     it -> it.at("reply/0").has("error 10054.*", "error 10176.*")),
             new Rule(
+                    Difference.UNUSABLE_PIN,
+                    "advisory/CONSUMER.PINNED/.*\\d",
+                    it -> it.has("ok", Mismatch.ABSENT)
+                            && it.reference().containsValue("409 Message Size Exceeds MaxBytes")),
+            new Rule(
                     Difference.PAUSE_ADVISORY,
                     "advisory/CONSUMER.PAUSE/.*\\d",
                     it -> it.isAt("^(create|update|expire)")
@@ -187,6 +192,30 @@ final class Excuses {
                     "delivery/.*|consumer/./num_pending",
                     Excuses::hasOutdatedSelection),
             new Rule(
+                    Difference.UNUSABLE_PIN,
+                    "consumer/.*/pinned_client_id",
+                    it -> it.has("any", Mismatch.ABSENT)
+                            && it.follows("ack " + it.consumer() + ".. \\+NXT")
+                            && hasDeliveredNoFewer(it)),
+            new Rule(
+                    Difference.PURGE_AND_REDELIVERY,
+                    "advisory/CONSUMER.MSG_NAKED/.*\\d",
+                    it -> it.isAt("-NAK") && it.has(Mismatch.ABSENT, "ok") && it.follows(PURGE)),
+            new Rule(
+                    Difference.POSITION_OVER_GAPS,
+                    "consumer/./(num_pending|delivered/consumer_seq)",
+                    it -> it.hasChangedFilter()
+                            && it.follows("RESET.S." + it.consumer() + " \\{('seq':0)?}")
+                            && it.isAt("RESET|filter_subject")
+                            && !(it.agreesOn("reply/0/reset_seq")
+                                    && it.agreesOn("consumer/" + it.consumer() + "/delivered/stream_seq"))),
+            new Rule(
+                    Difference.PURGE_AND_REDELIVERY,
+                    "consumer/./num_redelivered",
+                    it -> !it.isLower()
+                            && it.hasChanged("config/max_deliver")
+                            && it.follows("max_deliver':1.*" + dueAt(it) + ".*(" + PURGE + ")")),
+            new Rule(
                     Difference.REMOVAL_WITH_ACK_ALL,
                     "consumer/./num_ack_pending",
                     it -> it.setting("ack_policy").equals("all") && !it.isLower() && !it.isAt("^(ack|pull)")),
@@ -211,9 +240,9 @@ final class Excuses {
                     Difference.IMPLIED_SETTINGS,
                     "reply/0",
                     it -> (it.has("ok", ".*counter stream cannot use message TTLs") && it.isAt("marker"))
-                            || (it.has(".*(scheduling cannot use discard new|cancel deny purge)", ".*")
+                            || (it.has(".*(scheduling cannot use discard new|cancel deny .*)", ".*")
                                     && it.follows("sealed")
-                                    && it.follows("marker|schedules"))),
+                                    && it.follows("marker|schedules|deny_"))),
             new Rule(
                     Difference.NO_WAIT_AT_LIMIT,
                     "delivery/.*\\d",
@@ -363,7 +392,8 @@ final class Excuses {
         String policy = it.setting("priority_policy");
         String configured = "(create|update) " + it.consumer() + " [^\n]*";
         String pulled = "pull " + it.consumer();
-        return (!policy.equals("pinned_client") && it.follows(configured + "pinned_client.*" + pulled))
+        return Stream.of("pinned_client", "prioritized")
+                        .anyMatch(former -> !policy.equals(former) && it.follows(configured + former + ".*" + pulled))
                 || (policy.equals("prioritized") && it.follows(pulled + ".*" + configured + policy));
     }
 }

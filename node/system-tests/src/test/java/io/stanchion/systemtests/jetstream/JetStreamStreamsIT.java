@@ -188,12 +188,20 @@ class JetStreamStreamsIT {
     @JetStreamCheck
     void shouldContinueAtTheSequenceOfAPurgeBeyondTheEnd(JetStreamClient js) throws IOException {
         js.createStreamOfFive();
-        js.createConsumer();
+        js.createConsumer("'ack_policy':'all'");
+        js.createNamed("T", "'sources':[{'name':'S'}]");
+        awaitCopies(js, 5);
         JetStreamInbox inbox = js.pull(6);
         inbox.receives(1, 2, 3, 4, 5);
         js.api("STREAM.PURGE.S", "'seq':10000000000").has("'purged':5");
         js.store("s.a");
-        inbox.receives(10_000_000_000L);
+        js.ack(inbox.receives(10_000_000_000L).get(0), "+ACK");
+        js.assertAckFloor(6, 10_000_000_000L);
+        awaitCopies(js, 6);
+    }
+
+    private static void awaitCopies(JetStreamClient js, int count) {
+        JetStreamClient.eventually(() -> js.api("STREAM.INFO.T").has("'state':{'messages':" + count + "}"));
     }
 
     @JetStreamCheck
