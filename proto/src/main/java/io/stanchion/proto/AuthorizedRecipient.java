@@ -2,6 +2,7 @@ package io.stanchion.proto;
 
 import io.stanchion.proto.jetstream.Requester;
 import io.stanchion.proto.peer.RecipientProto;
+import java.util.List;
 
 /**
  * The user for whom a service sends a message. Any client can subscribe to an inbox, or name the inbox of another client, so each connection
@@ -10,8 +11,11 @@ import io.stanchion.proto.peer.RecipientProto;
  * @param channel of a streaming delivery, with its account; otherwise empty
  * @param queueGroup of the subscription that gets a delivery; empty if it has none
  * @param ackInbox of that subscription
+ * @param member the ID of the JetStream member, if the nodes must remember this delivery for the next leader; otherwise 0
+ * @param nodes the nodes that must remember it; empty for all. Others get the delivery only for a monitoring tool
  */
-public record AuthorizedRecipient(Kind kind, Login login, String channel, String queueGroup, String ackInbox) {
+public record AuthorizedRecipient(
+        Kind kind, Login login, String channel, String queueGroup, String ackInbox, long member, List<String> nodes) {
     /** The service that sends the message. */
     public enum Kind {
         /** NATS Streaming. The message reaches the users who share their inboxes with the recipient. */
@@ -23,11 +27,11 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
     }
 
     private static final AuthorizedRecipient ANONYMOUS_JETSTREAM =
-            new AuthorizedRecipient(Kind.JETSTREAM, Login.ANONYMOUS, "", "", "");
+            new AuthorizedRecipient(Kind.JETSTREAM, Login.ANONYMOUS, "", "", "", 0, List.of());
 
     /** The recipient of a streaming delivery. */
     public AuthorizedRecipient(Login login, String channel, String queueGroup, String ackInbox) {
-        this(Kind.STREAMING, login, channel, queueGroup, ackInbox);
+        this(Kind.STREAMING, login, channel, queueGroup, ackInbox, 0, List.of());
     }
 
     /** The recipient of a streaming response or heartbeat. */
@@ -39,7 +43,8 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
     public static AuthorizedRecipient ofJetStream(Login login, boolean isExclusive) {
         return !isExclusive && login.equals(Login.ANONYMOUS)
                 ? ANONYMOUS_JETSTREAM
-                : new AuthorizedRecipient(isExclusive ? Kind.JETSTREAM_EXCLUSIVE : Kind.JETSTREAM, login, "", "", "");
+                : new AuthorizedRecipient(
+                        isExclusive ? Kind.JETSTREAM_EXCLUSIVE : Kind.JETSTREAM, login, "", "", "", 0, List.of());
     }
 
     public static AuthorizedRecipient ofJetStream(Requester requester) {
@@ -52,7 +57,9 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
                 new Login(proto.getUser(), proto.getRestricted()),
                 proto.getChannel(),
                 proto.getQueueGroup(),
-                proto.getAckInbox());
+                proto.getAckInbox(),
+                proto.getMember(),
+                proto.getNodesList());
     }
 
     private static Kind kindOf(RecipientProto proto) {
@@ -76,6 +83,8 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
                 .setChannel(channel)
                 .setQueueGroup(queueGroup)
                 .setAckInbox(ackInbox)
+                .setMember(member)
+                .addAllNodes(nodes)
                 .build();
     }
 
@@ -86,6 +95,15 @@ public record AuthorizedRecipient(Kind kind, Login login, String channel, String
                 .setRestricted(login.isRestricted())
                 .setExclusive(kind == Kind.JETSTREAM_EXCLUSIVE)
                 .build();
+    }
+
+    /** The same recipient, for a delivery that the nodes remember. */
+    public AuthorizedRecipient tracked(long ofMember, List<String> byNodes) {
+        return new AuthorizedRecipient(kind, login, channel, queueGroup, ackInbox, ofMember, byNodes);
+    }
+
+    public boolean isTrackedBy(String nodeId) {
+        return member != 0 && (nodes.isEmpty() || nodes.contains(nodeId));
     }
 
     public boolean isOfStreaming() {

@@ -8,8 +8,10 @@ import io.stanchion.proto.jetstream.ConsumerAck.Kind;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -79,7 +81,7 @@ final class AckLeaseTest extends JetStreamConsumerFixture {
     @ParameterizedTest
     @EnumSource(names = {"ACK_EXPLICIT", "ACK_NONE"})
     void shouldNotTakeTheDeliveriesOfADeletedConsumerAsProofForItsSuccessor(AckPolicy former) {
-        create(jobs().setAckPolicy(former));
+        create(jobs().setAckPolicy(former).clearDurableName().setMemStorage(true));
         fetch(2);
         leader.apply(StreamLog.delete("C"));
         put(jobs().setMaxDeliver(1));
@@ -98,6 +100,71 @@ final class AckLeaseTest extends JetStreamConsumerFixture {
         publish("s.b");
 
         assertThat(fetch(9)).startsWith("2 x2", "4 x2");
+    }
+
+    @Test
+    void shouldKeepTheLeasesOfAConsumerThatWasCreatedAgain() {
+        create(jobs());
+        fetch(2);
+        leader.apply(StreamLog.delete("C"));
+        put(jobs());
+        fetch(2);
+        failOverWithForwarded();
+
+        assertThat(fetch(9)).isEmpty();
+    }
+
+    @Test
+    void shouldRepeatAtOnceAndInOrderWhatTheNodeOfTheWorkerHasNeverGot() {
+        create(jobs().setMaxDeliver(1));
+        leader.route = List.of("b");
+        loseTwoDeliveriesWithTheLeader();
+        publish("s.b");
+
+        assertThat(fetch(9)).containsExactly("2 x2", "4 x2", "6 x1");
+    }
+
+    @Test
+    void shouldRepeatALostRedeliveryAlthoughTheNodeRemembersTheFirstDelivery() {
+        create(jobs());
+        leader.route = List.of("b");
+        fetch(9);
+        answer(Kind.NAK, 2, 1, 1);
+        assertThat(deliveredAfter(0)).containsExactly("2 x2");
+        commit();
+        failOver(Map.of("b", JetStreamLeader.reportOf(forwarded.subList(0, 2), 0)));
+
+        assertThat(fetch(9)).containsExactly("2 x3");
+    }
+
+    @Test
+    void shouldLeaveTheirMessagesToTheWorkersOfTheLeaderAndOfASilentNode() {
+        create(jobs().clearFilterSubject());
+        for (List<String> route :
+                List.<List<String>>of(List.of("b"), List.of(), List.of("b"), List.of("c"), List.of("b", "c"))) {
+            leader.route = route;
+            fetch(1);
+        }
+        commit();
+        forwarded.clear();
+        failOverWithForwarded();
+
+        assertThat(fetch(9)).containsExactly("1 x2", "3 x2");
+    }
+
+    /** The node has restarted, or has needed the memory. A progress ack makes message 1 look recent. */
+    @ParameterizedTest
+    @CsvSource({"2, ''", "3, '4 x2 5 x2'"})
+    void shouldNotTakeAForgottenDeliveryForLost(int rememberedUntil, String repeated) {
+        create(jobs().clearFilterSubject());
+        leader.route = List.of("b");
+        fetch(5);
+        after(3_000);
+        ack(Kind.PROGRESS, 1, 0);
+        commit();
+        failOver(Map.of("b", JetStreamLeader.reportOf(forwarded.subList(2, rememberedUntil), 2_000 * MILLIS)));
+
+        assertThat(String.join(" ", fetch(9))).isEqualTo(repeated);
     }
 
     private void loseTwoDeliveriesWithTheLeader() {

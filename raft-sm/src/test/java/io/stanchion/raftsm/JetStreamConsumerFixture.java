@@ -8,12 +8,14 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerConfig.AckPolicy;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** One stream and its consumer {@code C}, with a manual clock. */
@@ -124,8 +126,12 @@ abstract class JetStreamConsumerFixture {
 
     /** The node of the clients survives, and tells the next leader what it has passed on. */
     void failOverWithForwarded() {
+        failOver(Map.of("b", JetStreamLeader.reportOf(forwarded, Long.MAX_VALUE)));
+    }
+
+    void failOver(Map<String, ForwardedReport> answers) {
         log.term++;
-        leader = new JetStreamLeader(log, this::receive, forwarded);
+        leader = new JetStreamLeader(log, this::receive, answers);
     }
 
     static String counters(ConsumerInfo info) {

@@ -15,6 +15,7 @@ import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.ForwardedRun;
 import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.ListQuery;
@@ -89,6 +90,9 @@ public final class JetStreamLeader implements JetStreamSink {
     /** Takes messages and the frames of buffers to the node of the clients, in order. */
     Executor mesh = Runnable::run;
 
+    /** The nodes of the clients; empty for the leader. */
+    public List<String> route = List.of();
+
     private final StreamLog log;
     private final Consumer<Sent> clients;
     private final Dispatchers dispatchers;
@@ -98,7 +102,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private final Set<Long> scheduled = new LinkedHashSet<>();
     private final Map<Long, Long> timers = new TreeMap<>();
     private final Map<Long, BooleanSupplier> watches = new TreeMap<>();
-    private final List<ForwardedRuns> forwarded;
+    private final Map<String, ForwardedReport> forwarded;
     private int openedBuffers;
     private long lastSender;
     private List<Runnable> awaitingReport = new ArrayList<>();
@@ -106,9 +110,11 @@ public final class JetStreamLeader implements JetStreamSink {
     /**
      * What a client receives.
      *
+     * @param member 0 unless the nodes remember the delivery
      * @param ack the tokens of the ack subject; empty for a status
      */
     public record Sent(
+            long member,
             String inbox,
             String subject,
             List<String> ack,
@@ -135,9 +141,6 @@ public final class JetStreamLeader implements JetStreamSink {
 
         private ForwardedRuns asForwarded() {
             return ForwardedRuns.newBuilder()
-                    .setAccount(StreamLog.ACCOUNT)
-                    .setStream(StreamLog.STREAM)
-                    .setConsumer(consumer())
                     .addRuns(ForwardedRun.newBuilder()
                             .setFirst(sequence())
                             .setLast(sequence())
@@ -147,13 +150,23 @@ public final class JetStreamLeader implements JetStreamSink {
         }
     }
 
+    /** The answer of a node that has passed on these deliveries, and no others within this time. */
+    public static ForwardedReport reportOf(List<Sent> passedOn, long completeNanos) {
+        Map<Long, ForwardedRuns.Builder> byMember = new TreeMap<>();
+        passedOn.forEach(sent -> byMember.computeIfAbsent(sent.member(), first -> ForwardedRuns.newBuilder())
+                .mergeFrom(sent.asForwarded()));
+        ForwardedReport.Builder report = ForwardedReport.newBuilder().setCompleteNanos(completeNanos);
+        byMember.forEach((member, runs) -> report.putMembers(member, runs.build()));
+        return report.build();
+    }
+
     /** Begins the present term of the log. */
     public JetStreamLeader(StreamLog log, Consumer<Sent> clients) {
-        this(log, clients, List.of());
+        this(log, clients, Map.of());
     }
 
     /** @param forwarded the deliveries of earlier leaders that the surviving nodes remember */
-    public JetStreamLeader(StreamLog log, Consumer<Sent> clients, List<Sent> forwarded) {
+    public JetStreamLeader(StreamLog log, Consumer<Sent> clients, Map<String, ForwardedReport> forwarded) {
         this(
                 log,
                 clients,
@@ -163,11 +176,12 @@ public final class JetStreamLeader implements JetStreamSink {
 
     /** @param dispatchers of that term, which have not begun */
     public JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers) {
-        this(log, clients, dispatchers, List.of());
+        this(log, clients, dispatchers, Map.of());
     }
 
-    private JetStreamLeader(StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers, List<Sent> forwarded) {
-        this.forwarded = forwarded.stream().map(Sent::asForwarded).toList();
+    private JetStreamLeader(
+            StreamLog log, Consumer<Sent> clients, Dispatchers dispatchers, Map<String, ForwardedReport> forwarded) {
+        this.forwarded = forwarded;
         this.log = log;
         this.clients = clients;
         this.dispatchers = dispatchers;
@@ -373,13 +387,15 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public void send(long member, Destination destination, OutgoingMessage message) {
         lastSender = member;
-        Sent sent = toSent(destination, message);
+        message.routeThrough(message.isTracked() ? route : List.of());
+        Sent sent = toSent(member, destination, message);
         mesh.execute(() -> clients.accept(sent));
     }
 
-    private static Sent toSent(Destination destination, OutgoingMessage message) {
+    private static Sent toSent(long member, Destination destination, OutgoingMessage message) {
         String ack = new String(message.ackSubject(), 0, message.ackSubjectLength(), StandardCharsets.UTF_8);
         return new Sent(
+                message.isTracked() ? member : 0,
                 destination.subject().toStringUtf8(),
                 message.subject().toStringUtf8(),
                 List.of(ack.split("\\.", -1)),
@@ -388,7 +404,7 @@ public final class JetStreamLeader implements JetStreamSink {
 
     @Override
     public void send(long member, Destination destination, StatusMessage status) {
-        clients.accept(new Sent(destination.subject().toStringUtf8(), "", List.of(), status));
+        clients.accept(new Sent(0, destination.subject().toStringUtf8(), "", List.of(), status));
     }
 
     @Override
@@ -547,8 +563,13 @@ public final class JetStreamLeader implements JetStreamSink {
             }
 
             @Override
+            public List<String> route() {
+                return route;
+            }
+
+            @Override
             public boolean tryAdd(OutgoingMessage message) {
-                Sent sent = toSent(destination, message);
+                Sent sent = toSent(consumer.id(), destination, message);
                 mesh.execute(() -> opened.add(sent.sequence(), sent));
                 return true;
             }

@@ -18,7 +18,10 @@ record PrivateSubscriber(AuthorizedRecipient recipient, MqttTransport client, Co
 
     @Override
     public boolean deliver(Message message) {
-        boolean isGenuine = recipient.equals(message.recipient());
+        AuthorizedRecipient named = message.recipient();
+        boolean isGenuine = named != null
+                && named.kind() == recipient.kind()
+                && named.login().equals(login());
         if (isGenuine) {
             listener.accept(message);
         }

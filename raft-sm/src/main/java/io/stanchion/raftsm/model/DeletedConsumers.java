@@ -69,8 +69,8 @@ final class DeletedConsumers {
     }
 
     /**
-     * Also takes a consumer without acks, because the nodes tell a new leader its deliveries. Ignores one that has delivered nothing, and the ordered
-     * consumers of client libraries, whose random names would fill the slots.
+     * Also takes a consumer without acks, because some clients acknowledge anyway. Ignores one that has delivered nothing, and the ordered
+     * consumers of client libraries, which never acknowledge and whose random names would fill the slots.
      */
     void add(JetStreamMember gone) {
         ConsumerConfig config = gone.config();

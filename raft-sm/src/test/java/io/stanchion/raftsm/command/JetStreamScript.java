@@ -125,7 +125,7 @@ final class JetStreamScript implements JetStreamSink {
 
     void follow(Effect effect) {
         if (effect instanceof Effect.TermBegun begun) {
-            consumers.begin(begun.deliveredUntilNanos(), List.of());
+            consumers.begin(begun.deliveredUntilNanos(), Map.of());
         } else if (effect instanceof Effect.JetStreamMemberChanged changed) {
             consumers.onMember(changed.consumer(), changed.member(), changed.isCreated());
         } else if (effect instanceof Effect.JetStreamMemberLeft left) {

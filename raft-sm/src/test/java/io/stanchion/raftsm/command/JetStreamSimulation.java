@@ -452,7 +452,9 @@ final class JetStreamSimulation {
                 boolean isAnyPaused = clients.values().stream().anyMatch(client -> client.pausedUntilNanos != 0);
                 log.nowNanos -= isAnyPaused ? 0 : stepNanos; // a pause would outlast the simulation
             }
-            leader = new JetStreamLeader(log, this::receive, forwarded);
+            leader = new JetStreamLeader(
+                    log, this::receive, Map.of("b", JetStreamLeader.reportOf(forwarded, Long.MAX_VALUE)));
+            leader.route = isOnFollower ? List.of("b") : List.of();
             if (random.nextBoolean()) { // the stream changes while all consumers are deferred
                 publish();
                 deleteMessages();

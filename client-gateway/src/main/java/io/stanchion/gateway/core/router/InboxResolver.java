@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.proto.AuthorizedRecipient;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class InboxResolver {
     /** Stands for any subscriber if thousands of wildcard patterns would have to be searched. */
     private static final Object ASSUMED = new Object();
+
+    private static final Subject EVERYTHING = Subject.of(">");
 
     private InboxResolver() {}
 
@@ -113,6 +116,56 @@ final class InboxResolver {
             return self;
         }
         return found instanceof RemoteInterest remote ? remote.peer().nodeId() : null;
+    }
+
+    /** See {@link Router#nodesOf}. */
+    static List<String> nodesOf(
+            InterestTrie trie, Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
+        List<String> nodes = new ArrayList<>(1);
+        addNodes(trie.exactly(subject), queueGroup, recipient, nodes);
+        // A queue group chooses among the members of all patterns.
+        List<SubscriberSet> matching =
+                nodes.isEmpty() || queueGroup != null ? trie.tryMatchByPattern(subject) : List.of();
+        if (matching == null) {
+            return List.of();
+        }
+        for (SubscriberSet interests : matching) {
+            if (queueGroup != null || !interests.equals(trie.at(EVERYTHING))) {
+                addNodes(interests, queueGroup, recipient, nodes);
+            }
+        }
+        return nodes;
+    }
+
+    private static void addNodes(
+            SubscriberSet interests, @Nullable Subject queueGroup, AuthorizedRecipient recipient, List<String> nodes) {
+        QueueGroupInterest group = queueGroup == null ? null : interests.group(queueGroup);
+        if (queueGroup == null) {
+            addIf(interests.plain().firstFor(recipient) != null, Router.THIS_NODE, nodes);
+            for (RemoteInterest remote : interests.remote()) {
+                if (remote.queueGroup() != null) {
+                    break; // the plain ones come first
+                }
+                addIf(remote.receivesFor(recipient), remote.peer().nodeId(), nodes);
+            }
+        } else if (group != null) {
+            addIf(group.members().size() > 0, Router.THIS_NODE, nodes);
+            for (Peer peer : group.peers()) {
+                addIf(true, peer.nodeId(), nodes);
+            }
+        }
+        for (LinkInterest each : interests.links().members(queueGroup)) {
+            addIf(
+                    each.receivesFor(recipient),
+                    each.next() instanceof Peer peer ? peer.nodeId() : Router.THIS_NODE,
+                    nodes);
+        }
+    }
+
+    private static void addIf(boolean receives, String node, List<String> nodes) {
+        if (receives && !nodes.contains(node)) {
+            nodes.add(node);
+        }
     }
 
     /** The nodes and links with a plain subscriber that receives the messages for this recipient. */

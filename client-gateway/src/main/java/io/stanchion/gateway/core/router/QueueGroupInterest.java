@@ -63,6 +63,11 @@ final class QueueGroupInterest {
         return destinations == 0;
     }
 
+    /** The array is never written to. */
+    Peer[] peers() {
+        return peers;
+    }
+
     boolean hasPeers() {
         return peers.length > 0;
     }

@@ -47,6 +47,9 @@ public final class Router implements MessageBus {
     /** In place of the time of an announcement: the message is for all subscribers, however new. */
     public static final long ALL_INTEREST = 0;
 
+    /** In place of the ID of this node. */
+    public static final String THIS_NODE = "";
+
     /** The clients of the account are announced like members of a queue group. No client can publish there, or join the group. */
     static final Subject CLIENTS = Subject.of("_GR_.clients");
 
@@ -536,6 +539,14 @@ public final class Router implements MessageBus {
     public @Nullable Object boundDestination(
             Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
         return InboxResolver.findBound(trie(), subject, queueGroup, recipient);
+    }
+
+    /**
+     * The IDs of the nodes whose clients or links may take a delivery, perhaps with {@link #THIS_NODE}; empty if they are unknown. Monitoring tools
+     * do not count: a plain subscription to {@code >}, or with any wildcard if there is also one to exactly this subject.
+     */
+    public List<String> nodesOf(Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
+        return InboxResolver.nodesOf(trie(), subject, queueGroup, recipient);
     }
 
     /** As {@link #hasInterest}, without the subscriptions that have wildcards. */

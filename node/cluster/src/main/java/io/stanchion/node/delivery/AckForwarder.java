@@ -9,13 +9,11 @@ import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallForwarder;
 import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.node.peer.MeshFrameSender;
-import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.proto.peer.AcksRequest;
 import io.stanchion.proto.peer.MeshFrame;
 import io.stanchion.proto.peer.PrefetchFrame;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -131,14 +129,20 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
 
     /** Fence before answering: a leader that has all answers then knows that no earlier leader can reach clients. */
     private void answer(String leader, long term) {
-        forwarded.onNewTerm(term);
         onNewTerm.accept(term);
         prefetchBuffers.onNewTerm(term);
         calls.onLeaderAnnounced(leader, term);
-        List<ForwardedRuns> runs = forwarded.toProto();
-        if (!runs.isEmpty()) {
-            calls.enqueue(StanAcks.newBuilder().addAllForwarded(runs).build(), () -> {});
+        answerAfterDeliveries(term);
+    }
+
+    /** A delivery may have passed the fence just before. If the answer lacked it, the leader would take it for lost. */
+    private void answerAfterDeliveries(long term) {
+        if (forwarded.isBusy()) {
+            executeSoon(() -> answerAfterDeliveries(term));
+            return;
         }
+        calls.enqueue(
+                StanAcks.newBuilder().setForwarded(forwarded.toProto(term)).build(), () -> {});
         uncommitted.answerNewLeader(term);
     }
 

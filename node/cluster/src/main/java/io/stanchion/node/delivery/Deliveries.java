@@ -9,7 +9,7 @@ import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
-import io.stanchion.proto.jetstream.ForwardedRuns;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.StanAcks;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.ConsumerIsolation;
@@ -38,7 +38,9 @@ import io.stanchion.raftsm.effect.Effect.TermBegun;
 import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.thread.ThreadOwner;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -86,7 +88,7 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     private final List<Runnable> early = new ArrayList<>();
 
     /** What the nodes have told this leader before its term has begun. */
-    private final List<ForwardedRuns> forwarded = new ArrayList<>();
+    private final Map<String, ForwardedReport> forwarded = new HashMap<>();
 
     private long deliveredUntilNanos;
 
@@ -336,6 +338,12 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         dispatchers.onLimitChanged();
     }
 
+    void onForwarded(String nodeId, ForwardedReport report) {
+        if (!dispatchers.isActive()) {
+            forwarded.put(nodeId, report);
+        }
+    }
+
     /** Handles acks from a gateway. */
     void acknowledge(StanAcks acks, Runnable onCommitted) {
         assert owner.isCurrent();
@@ -345,9 +353,6 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                     () -> dispatchers.onSubscribeAnswered(acks.getAnswered()));
             onCommitted.run();
             return;
-        }
-        if (!dispatchers.isActive()) {
-            forwarded.addAll(acks.getForwardedList());
         }
         WaitingAcks waiting = new WaitingAcks(acks.getAcksCount() + 1, onCommitted);
         for (AckProto ack : acks.getAcksList()) {

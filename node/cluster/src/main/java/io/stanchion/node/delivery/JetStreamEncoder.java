@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.jetstream.Destination;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -56,6 +58,7 @@ final class JetStreamEncoder {
     // The page that is being filled. One is enough, because one member sends at a time.
     private long pageMember;
     private @Nullable Destination pageDestination;
+    private @Nullable AuthorizedRecipient pageRecipient;
     private byte[] bytes = new byte[1024];
     private int[] ends = new int[16];
     private int count;
@@ -120,9 +123,8 @@ final class JetStreamEncoder {
         Destination.Listener listener = to.listener();
         Router router = routers.apply(listener.account());
         Subject subject = Subject.ofBytes(listener.subject().toByteArray());
-        Subject group = listener.queueGroup().isEmpty() ? null : Subject.of(listener.queueGroup());
         Object found = listener.isExact()
-                ? router.boundDestination(subject, group, to.recipient())
+                ? router.boundDestination(subject, groupOf(to), to.recipient())
                 : router.destination(subject, to.recipient());
         // The messages travel through the node that has applied the import.
         Object firstHop =
@@ -145,6 +147,7 @@ final class JetStreamEncoder {
         }
         endPage();
         Outbox outbox = outboxOf(member, to);
+        AuthorizedRecipient recipient = route(member, to, message);
         Subject reply = JetStreamDelivery.reply(
                 ByteBuffer.wrap(message.ackSubject(), 0, message.ackSubjectLength()),
                 message.subject().asReadOnlyByteBuffer());
@@ -153,12 +156,12 @@ final class JetStreamEncoder {
             var unread = new LargeMessage(message.stream(), message.sequence(), headers, large, ByteString.EMPTY);
             Unsent key = new Unsent(member, message.sequence(), outbox.id);
             unsent.add(key);
-            outbox.items.add(new LargeItem(key, outbox, to, reply, unread));
+            outbox.items.add(new LargeItem(key, outbox, to, recipient, reply, unread));
         } else {
             int headerBytes = headers.size();
             byte[] content = new byte[headerBytes + message.data().size()];
             write(message.data(), content, write(headers, content, 0));
-            outbox.items.add(() -> publish(to, reply, headerBytes, Unpooled.wrappedBuffer(content)));
+            outbox.items.add(() -> publish(to, recipient, reply, headerBytes, Unpooled.wrappedBuffer(content)));
         }
     }
 
@@ -168,7 +171,7 @@ final class JetStreamEncoder {
         if (!outbox.isWaiting || outbox.items.size() < WAITING_ITEMS_MAX) {
             byte[] block = status.toHeaderBlock();
             Subject reply = status.reply().isEmpty() ? null : Subject.of(status.reply());
-            outbox.items.add(() -> publish(to, reply, block.length, Unpooled.wrappedBuffer(block)));
+            outbox.items.add(() -> publish(to, to.recipient(), reply, block.length, Unpooled.wrappedBuffer(block)));
         }
     }
 
@@ -202,6 +205,7 @@ final class JetStreamEncoder {
     private void addToPage(long member, Destination to, OutgoingMessage message) {
         if (member != pageMember || !Objects.equals(to, pageDestination)) {
             endPage();
+            pageRecipient = route(member, to, message);
         }
         int start = count == 0 ? 0 : ends[count - 1];
         int end = start + JetStreamPageFormat.LENGTHS_BYTES + message.size();
@@ -233,7 +237,7 @@ final class JetStreamEncoder {
         Destination to = pageDestination;
         if (to != null) {
             byte[] content = Arrays.copyOf(bytes, ends[count - 1]);
-            var page = new MessagePage(subjectOf(to), content, Arrays.copyOf(ends, count), loop.term(), to.recipient());
+            var page = new MessagePage(subjectOf(to), content, Arrays.copyOf(ends, count), loop.term(), pageRecipient);
             outboxOf(pageMember, to).items.add(() -> routers.apply(to.account()).publish(page));
             pageDestination = null;
             count = 0;
@@ -244,9 +248,31 @@ final class JetStreamEncoder {
         return outboxes.computeIfAbsent(new OutboxKey(member, to.connection()), first -> new Outbox(member));
     }
 
-    private void publish(Destination to, @Nullable Subject reply, int headerBytes, ByteBuf content) {
+    private void publish(
+            Destination to, AuthorizedRecipient recipient, @Nullable Subject reply, int headerBytes, ByteBuf content) {
         routers.apply(to.account())
-                .publish(new Message(subjectOf(to), reply, headerBytes, content, loop.term(), null, to.recipient()));
+                .publish(new Message(subjectOf(to), reply, headerBytes, content, loop.term(), null, recipient));
+    }
+
+    /** Tells the consumer the route of its next messages, and returns their recipient. */
+    private AuthorizedRecipient route(long member, Destination to, OutgoingMessage message) {
+        if (!message.isTracked()) {
+            return to.recipient();
+        }
+        List<String> nodes = routers.apply(to.account()).nodesOf(subjectOf(to), groupOf(to), to.recipient());
+        message.routeThrough(routeOf(nodes));
+        return to.recipient().tracked(member, nodes);
+    }
+
+    /** @param nodes a result of {@link Router#nodesOf} */
+    static List<String> routeOf(List<String> nodes) {
+        return nodes.contains(Router.THIS_NODE) ? List.of() : nodes;
+    }
+
+    private static @Nullable Subject groupOf(Destination to) {
+        return to.listener().queueGroup().isEmpty()
+                ? null
+                : Subject.of(to.listener().queueGroup());
     }
 
     private static Subject subjectOf(Destination to) {
@@ -263,14 +289,22 @@ final class JetStreamEncoder {
         private final Unsent key;
         private final Outbox outbox;
         private final Destination to;
+        private final AuthorizedRecipient recipient;
         private final Subject reply;
         private final LargeMessage message;
         private boolean hasStalled;
 
-        LargeItem(Unsent key, Outbox outbox, Destination to, Subject reply, LargeMessage message) {
+        LargeItem(
+                Unsent key,
+                Outbox outbox,
+                Destination to,
+                AuthorizedRecipient recipient,
+                Subject reply,
+                LargeMessage message) {
             this.key = key;
             this.outbox = outbox;
             this.to = to;
+            this.recipient = recipient;
             this.reply = reply;
             this.message = message;
         }
@@ -288,7 +322,7 @@ final class JetStreamEncoder {
 
         @Override
         public void send(ByteBuf content) {
-            publish(to, reply, message.head().size(), content);
+            publish(to, recipient, reply, message.head().size(), content);
             skip();
         }
 

@@ -10,6 +10,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     private final Destination to;
     private final Router router;
     private final Subject inbox;
+    private final List<String> route;
 
     /** It changes with the connection to the subscriber or to its node. Frames may have been lost then. */
     private final @Nullable Object path;
@@ -42,6 +44,7 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
         this.to = to;
         router = context.routers().apply(to.account());
         inbox = Subject.ofBytes(to.subject().toByteArray());
+        route = JetStreamEncoder.routeOf(router.nodesOf(inbox, null, to.recipient()));
         path = router.destination(inbox, to.recipient());
     }
 
@@ -50,7 +53,8 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
         long member = consumer.id();
         String name = consumer.record().getName();
         String key = PrefetchedDeliveries.keyOf(to.account(), consumer.stream(), name);
-        var target = new Prefetcher.Target(member, to.account(), to.subject().toStringUtf8(), to.recipient(), key, 1);
+        var recipient = to.recipient().tracked(member, List.of());
+        var target = new Prefetcher.Target(member, to.account(), to.subject().toStringUtf8(), recipient, key, 1);
         buffer = prefetcher.tryOpen(target, (from, deliveredUntil, isEnded) -> {
             if (isEnded) {
                 onDelivered(deliveredUntil);
@@ -68,6 +72,11 @@ final class JetStreamPrefetch implements JetStreamSink.BufferHandle {
     @Override
     public long number() {
         return buffer().number();
+    }
+
+    @Override
+    public List<String> route() {
+        return route;
     }
 
     @Override

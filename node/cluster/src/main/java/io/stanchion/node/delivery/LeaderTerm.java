@@ -124,6 +124,9 @@ final class LeaderTerm implements Runnable {
     void acknowledge(String nodeId, StanAcks acks, Runnable onCommitted) {
         post(() -> {
             deliveries.acknowledge(acks, onCommitted);
+            if (acks.getForwarded().getTerm() == term) {
+                deliveries.onForwarded(nodeId, acks.getForwarded());
+            }
             if (acks.getAnswersBarrier() != 0) {
                 handovers.forEach(handover -> handover.onBarrierAnswered(nodeId, acks.getAnswersBarrier()));
             }

@@ -70,7 +70,6 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
         volatile long heardNanos;
 
         Entry(PrefetchFrame frame, MessageBus bus, ForwardedDeliveries forwarded) {
-            String account = frame.getAccount();
             this.number = frame.getNumber();
             this.term = frame.getTerm();
             Subject inbox = Subject.of(frame.getInbox());
@@ -93,13 +92,11 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
                                 .message(0);
                 try {
                     // The subscriber may also have moved if its connection here is half-open.
-                    boolean isTaken = (bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient))
-                            ? router.publishOnNode(delivery)
-                            : bus.publish(delivery);
-                    if (isTaken) {
-                        forwarded.add(account, delivery);
-                    }
-                    return isTaken;
+                    return forwarded.forward(
+                            delivery,
+                            () -> bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient)
+                                    ? router.publishOnNode(delivery)
+                                    : bus.publish(delivery));
                 } finally {
                     delivery.content().release(); // a receiver that keeps the buffer has retained it
                 }

@@ -1,50 +1,52 @@
 package io.stanchion.node.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.JetStreamPageFormat;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.Term;
 import io.stanchion.memory.MemoryPool;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.ForwardedRun;
 import io.stanchion.proto.jetstream.ForwardedRuns;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * The latest JetStream deliveries that this node has passed on to its clients and links. A leader reports its deliveries to the log late, so its
- * successor learns the last ones from here. Only ack subjects are kept, and the oldest make room for new ones. Thread-safe.
+ * successor learns from here which have arrived, and which have not. Only ack subjects are kept, and the oldest make room for new ones. Thread-safe.
  */
 public final class ForwardedDeliveries {
     private static final int BYTES_MAX = MemoryPool.FORWARDED_DELIVERIES.fixedBytes();
     private static final int ENTRY_BYTES = 64;
 
+    /** The new leader compares the age of the forgotten deliveries with times of its predecessor, whose clock may differ by this much. */
+    private static final long CLOCK_SKEW_NANOS = 1_000_000_000L;
+
     // The tokens of $JS.ACK.<stream>.<consumer>.<deliveries>.<stream sequence>.<consumer sequence>.<time>.<pending>
-    private static final int STREAM = 2;
-    private static final int CONSUMER = 3;
     private static final int DELIVERIES = 4;
     private static final int STREAM_SEQUENCE = 5;
     private static final int CONSUMER_SEQUENCE = 6;
     private static final int TIME = 7;
 
+    private final String nodeId;
     private final LongSupplier nanoTime;
+    private final AtomicInteger inProgress = new AtomicInteger();
 
     // Guarded by this.
     private final Deque<Entry> entries = new ArrayDeque<>();
     private int bytes;
-    private long latestTerm;
+    private long completeSinceNanos;
 
     /** Deliveries with consecutive stream sequences and consumer sequences. */
     private static final class Entry {
-        final String account;
+        final long member;
 
         /** Of the first delivery, up to the time. */
         final byte[] ackSubject;
@@ -52,81 +54,92 @@ public final class ForwardedDeliveries {
         final int count;
         final long nanos;
 
-        Entry(String account, byte[] ackSubject, int count, long nanos) {
-            this.account = account;
+        Entry(long member, byte[] ackSubject, int count, long nanos) {
+            this.member = member;
             this.ackSubject = ackSubject;
             this.count = count;
             this.nanos = nanos;
         }
     }
 
-    public ForwardedDeliveries(LongSupplier nanoTime) {
+    public ForwardedDeliveries(String nodeId, LongSupplier nanoTime) {
+        this.nodeId = nodeId;
         this.nanoTime = nanoTime;
+        completeSinceNanos = nanoTime.getAsLong();
     }
 
-    /** Called after a receiver has taken a message of any kind. */
-    public void add(String account, Message message) {
-        Term term = message.term();
+    /**
+     * Delivers a message of any kind.
+     *
+     * @param delivery returns whether a receiver has taken the message, which is also the result
+     */
+    public boolean forward(Message message, BooleanSupplier delivery) {
+        AuthorizedRecipient to = message.recipient();
         Subject reply = message.reply();
-        if (term != null && reply != null && JetStreamDelivery.isAckSubject(reply)) {
-            add(term, new Entry(account, ackSubjectAt(reply.array(), 0), 1, nanoTime.getAsLong()));
+        return to == null || !to.isTrackedBy(nodeId) || reply == null
+                ? delivery.getAsBoolean()
+                : track(
+                        delivery,
+                        () -> add(new Entry(to.member(), ackSubjectAt(reply.array(), 0), 1, nanoTime.getAsLong())));
+    }
+
+    /** The same for a page. */
+    public boolean forward(MessagePage page, BooleanSupplier delivery) {
+        AuthorizedRecipient to = page.recipient();
+        return to == null || !to.isTrackedBy(nodeId)
+                ? delivery.getAsBoolean()
+                : track(delivery, () -> add(to.member(), page));
+    }
+
+    private boolean track(BooleanSupplier delivery, Runnable onTaken) {
+        inProgress.incrementAndGet();
+        try {
+            boolean isTaken = delivery.getAsBoolean();
+            if (isTaken) {
+                onTaken.run();
+            }
+            return isTaken;
+        } finally {
+            inProgress.decrementAndGet();
         }
     }
 
-    /** Called after a receiver has taken a page. Redeliveries come first in a page, so its ends show whether it is one run of new messages. */
-    public void add(String account, MessagePage page) {
-        if (!page.isOfJetStream()) {
-            return;
-        }
+    /** Whether a client may have a delivery that {@link #toProto} lacks yet. */
+    public boolean isBusy() {
+        return inProgress.get() > 0;
+    }
+
+    /** Redeliveries come first in a page, so its ends show whether it is one run of new messages. */
+    private void add(long member, MessagePage page) {
         long now = nanoTime.getAsLong();
         int last = page.count() - 1;
         byte[] first = ackSubjectOf(page, 0);
         boolean isRun = last == 0
                 || (number(first, DELIVERIES) == 1
                         && number(ackSubjectOf(page, last), STREAM_SEQUENCE) == number(first, STREAM_SEQUENCE) + last);
-        add(page.term(), new Entry(account, first, isRun ? page.count() : 1, now));
+        add(new Entry(member, first, isRun ? page.count() : 1, now));
         for (int i = 1; i <= last && !isRun; i++) {
-            add(page.term(), new Entry(account, ackSubjectOf(page, i), 1, now));
+            add(new Entry(member, ackSubjectOf(page, i), 1, now));
         }
     }
 
-    private synchronized void add(Term term, Entry entry) {
-        if (term.number() < latestTerm) {
-            return; // the router may have dropped it
-        }
-        latestTerm = term.number();
+    private synchronized void add(Entry entry) {
         entries.add(entry);
         bytes += ENTRY_BYTES + entry.ackSubject.length;
         while (bytes > BYTES_MAX) {
-            bytes -= ENTRY_BYTES + entries.remove().ackSubject.length;
+            Entry oldest = entries.remove();
+            bytes -= ENTRY_BYTES + oldest.ackSubject.length;
+            completeSinceNanos = oldest.nanos + CLOCK_SKEW_NANOS;
         }
     }
 
-    /** Ignores the deliveries of earlier terms from now on. Must be called before the routers drop them. */
-    public synchronized void onNewTerm(long term) {
-        latestTerm = Math.max(latestTerm, term);
-    }
-
-    private synchronized List<Entry> snapshot() {
-        return List.copyOf(entries);
-    }
-
-    /** The deliveries by consumer. */
-    public List<ForwardedRuns> toProto() {
-        Map<List<String>, ForwardedRuns.Builder> byConsumer = new LinkedHashMap<>();
-        List<Entry> all = snapshot();
+    /** The answer to the leader of this term. */
+    public synchronized ForwardedReport toProto(long term) {
+        Map<Long, ForwardedRuns.Builder> byMember = new LinkedHashMap<>();
         long now = nanoTime.getAsLong();
-        for (Entry entry : all) {
-            String stream = name(entry.ackSubject, STREAM);
-            String consumer = name(entry.ackSubject, CONSUMER);
+        for (Entry entry : entries) {
             long first = number(entry.ackSubject, STREAM_SEQUENCE);
-            byConsumer
-                    .computeIfAbsent(
-                            List.of(entry.account, stream, consumer),
-                            key -> ForwardedRuns.newBuilder()
-                                    .setAccount(entry.account)
-                                    .setStream(stream)
-                                    .setConsumer(consumer))
+            byMember.computeIfAbsent(entry.member, key -> ForwardedRuns.newBuilder())
                     .addRuns(ForwardedRun.newBuilder()
                             .setFirst(first)
                             .setLast(first + entry.count - 1)
@@ -134,7 +147,10 @@ public final class ForwardedDeliveries {
                             .setDeliveries((int) Math.min(Integer.MAX_VALUE, number(entry.ackSubject, DELIVERIES)))
                             .setAgeNanos(now - entry.nanos));
         }
-        return byConsumer.values().stream().map(ForwardedRuns.Builder::build).toList();
+        ForwardedReport.Builder report =
+                ForwardedReport.newBuilder().setTerm(term).setCompleteNanos(now - completeSinceNanos);
+        byMember.forEach((member, runs) -> report.putMembers(member, runs.build()));
+        return report.build();
     }
 
     private static byte[] ackSubjectOf(MessagePage page, int index) {
@@ -154,11 +170,6 @@ public final class ForwardedDeliveries {
             dots += array[at] == '.' ? 1 : 0;
         }
         return at;
-    }
-
-    private static String name(byte[] ackSubject, int token) {
-        int start = skipTokens(ackSubject, 0, token);
-        return new String(ackSubject, start, Math.max(0, skipTokens(ackSubject, start, 1) - start - 1), UTF_8);
     }
 
     private static long number(byte[] ackSubject, int token) {

@@ -281,9 +281,7 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 new Term(routed.getGroup(), routed.getTerm()),
                 recipientOf(routed));
         Account account = mesh.accountOf(routed.getAccount());
-        if (account.router().deliverFromPeer(page, routed.getInterestNanos())) {
-            mesh.forwarded().add(account.name(), page);
-        }
+        mesh.forwarded().forward(page, () -> account.router().deliverFromPeer(page, routed.getInterestNanos()));
     }
 
     private static @Nullable AuthorizedRecipient recipientOf(RoutedMessage routed) {
@@ -311,9 +309,12 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
         IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
         Account account = mesh.accountOf(routed.getAccount());
         List<Subject> queueGroups = queueGroupsOf(routed);
-        if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)
-                && account.router().deliverFromPeer(message, queueGroups, origin, routed.getInterestNanos())) {
-            mesh.forwarded().add(account.name(), message);
+        if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)) {
+            mesh.forwarded()
+                    .forward(
+                            message,
+                            () -> account.router()
+                                    .deliverFromPeer(message, queueGroups, origin, routed.getInterestNanos()));
         }
     }
 

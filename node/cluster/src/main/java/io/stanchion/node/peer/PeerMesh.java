@@ -60,7 +60,7 @@ public final class PeerMesh implements AutoCloseable {
     private final Set<String> stopped = ConcurrentHashMap.newKeySet();
 
     private final PeerClocks clocks = new PeerClocks(System::nanoTime);
-    private final ForwardedDeliveries forwarded = new ForwardedDeliveries(System::nanoTime);
+    private final ForwardedDeliveries forwarded;
     private final LargeMessageMemory largeMessages;
     private final Lock telling = new ReentrantLock();
     private final Lock announcing = new ReentrantLock();
@@ -108,6 +108,7 @@ public final class PeerMesh implements AutoCloseable {
     public PeerMesh(
             LocalIdentity self, PeerChannels channels, Accounts accounts, Events events, MeshSettings settings) {
         this.self = self;
+        this.forwarded = new ForwardedDeliveries(self.nodeId(), System::nanoTime);
         this.accounts = accounts;
         this.events = events;
         this.channels = channels;

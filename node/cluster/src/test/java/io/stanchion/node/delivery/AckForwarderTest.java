@@ -2,8 +2,11 @@ package io.stanchion.node.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.limit.LimitCounters;
@@ -27,7 +30,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Node a follows node b. Its peers answer nothing, and no timer fires. */
+/** Node a follows node b. Its peers answer nothing, and no timer fires by itself. */
 class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
     private static final String ACK_INBOX = "_INBOX.stan-ack-c.s1";
 
@@ -41,6 +44,8 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
                 }
             },
             new Object());
+    private final ForwardedDeliveries forwarded = new ForwardedDeliveries("a", () -> 0);
+    private final List<Runnable> timers = new ArrayList<>();
     private final Router router = new Router();
     private final LeaderCallContext context = new LeaderCallContext(
             "a",
@@ -50,13 +55,16 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
             voters -> false,
             () -> 0,
             () -> {},
-            (millis, task) -> () -> {},
+            (millis, task) -> {
+                timers.add(task);
+                return () -> {};
+            },
             () -> 0,
             new LimitCounters());
     private final AckForwarder forwarder = new AckForwarder(
             new LeaderCallEndpoint(context, (gateway, acks, onCommitted) -> false, 0, 1),
             this,
-            new ForwardedDeliveries(() -> 0),
+            forwarded,
             () -> {
                 throw new AssertionError("this node does not lead");
             },
@@ -75,7 +83,25 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
 
         assertThat(events).containsExactly("call b", "fence 2", "call c", "call c");
         assertThat(sent.get(1).getAcks(0).getRangesList()).containsExactly(7L, 0L);
-        assertThat(sent).extracting(StanAcks::getAnswersTerm).containsExactly(0L, 0L, 2L);
+        assertThat(sent).extracting(StanAcks::getAnswersTerm).containsExactly(0L, 0L, 0L, 2L);
+    }
+
+    @Test
+    void shouldAnswerANewLeaderOnlyAfterADeliveryThatHasPassedTheFence() {
+        var to = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false).tracked(7, List.of());
+        Subject ack = Subject.of("$JS.ACK.S.C.1.5.5.99.0");
+        MeshFrame request = MeshFrame.newBuilder()
+                .setAcksRequest(AcksRequest.newBuilder().setTerm(2))
+                .build();
+
+        forwarded.forward(new Message(Subject.of("i"), ack, 0, Unpooled.EMPTY_BUFFER, Term.of(1), null, to), () -> {
+            forwarder.onFrame("c", request);
+            return true;
+        });
+        List.copyOf(timers).forEach(Runnable::run);
+
+        assertThat(sent).extracting(StanAcks::getAnswersTerm).containsExactly(0L, 2L);
+        assertThat(sent.get(0).getForwarded().getMembersMap()).containsOnlyKeys(7L);
     }
 
     @Test

@@ -86,7 +86,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
 
     final List<PrefetchFrame> stocked = new ArrayList<>();
 
-    /** The gateways that answer when the leader asks for acks. */
+    /** The gateways that answer when the leader asks for acks, or sends a barrier. */
     Set<String> keepers = Set.of();
 
     Refusal.Code publishRefusal = Refusal.Code.NONE;
@@ -95,6 +95,7 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
     boolean isHeard = true;
 
     int flushes;
+    long barrier;
 
     final LeaderTerm term;
     long timestampNanos = 1_700_000_000_000_000_123L;
@@ -245,7 +246,8 @@ final class LeaderFixture implements ReplicatedLog, DeliveryGateways, MessageRea
 
     @Override
     public Set<String> sendBarrier(long number) {
-        return Set.of();
+        barrier = number;
+        return keepers;
     }
 
     @Override

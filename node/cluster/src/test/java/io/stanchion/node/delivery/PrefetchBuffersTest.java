@@ -33,7 +33,7 @@ class PrefetchBuffersTest {
     private final Router billing = new Router();
     private final List<String> received = new ArrayList<>();
     private final PrefetchBuffers prefetchBuffers = new PrefetchBuffers(
-            account -> account.isEmpty() ? home : billing, new ForwardedDeliveries(() -> 0), this::readClock);
+            account -> account.isEmpty() ? home : billing, new ForwardedDeliveries("a", () -> 0), this::readClock);
 
     /** Stands for another thread that runs at the next reading of the clock. */
     private Runnable interruption = () -> {};

@@ -30,7 +30,7 @@ class UncommittedAcksTest {
     private boolean isLeaderKnown = true;
     private final Router router = new Router();
     private final PrefetchBuffers prefetchBuffers =
-            new PrefetchBuffers(account -> router, new ForwardedDeliveries(() -> 0), () -> 0);
+            new PrefetchBuffers(account -> router, new ForwardedDeliveries("a", () -> 0), () -> 0);
     private final LimitCounters limitCounters = new LimitCounters();
     private final UncommittedAcks book = new UncommittedAcks(
             new UncommittedAcks.LeaderPath() {

@@ -287,7 +287,7 @@ class InboundMeshStreamIT {
         router.subscribe(Subject.of("i"), null, SubscriptionScope.CLUSTER, message -> true);
         leader.say(pageAndMessage(5));
 
-        assertThat(mesh.forwarded().toProto().get(0).getRunsList())
+        assertThat(mesh.forwarded().toProto(2).getMembersOrThrow(7).getRunsList())
                 .map(ForwardedRun::getFirst)
                 .containsExactly(5L, 6L);
     }
@@ -299,6 +299,7 @@ class InboundMeshStreamIT {
                 .setSubject(ByteString.copyFromUtf8("i"))
                 .setTerm(1)
                 .setRecipient(AuthorizedRecipient.ofJetStream(Requester.getDefaultInstance())
+                        .tracked(7, List.of())
                         .toProto())
                 .build();
         String reply = "$JS.ACK.S.C.1." + (sequence + 1) + ".2.99.0";

@@ -193,7 +193,7 @@ final class ConsumerPrefetch {
 
     private void onDelivered(OpenBuffer buffer, long last, long nowNanos) {
         while (!buffer.held.isEmpty() && buffer.held.element() <= last) {
-            sender.onDeliveredFromBuffer(buffer.held.remove(), nowNanos);
+            sender.onDeliveredFromBuffer(buffer.held.remove(), buffer.handle.route(), nowNanos);
         }
         parts.cursor().follow();
     }

@@ -2,18 +2,24 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.InternalStreams;
 import io.stanchion.proto.jetstream.ConsumerConfig;
+import io.stanchion.proto.jetstream.DeliveryRoute;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.ForwardedRun;
+import io.stanchion.proto.jetstream.ForwardedRuns;
 import io.stanchion.proto.jetstream.JetStreamProgress;
+import io.stanchion.proto.jetstream.RoutedRun;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Takes over the outstanding deliveries of earlier leaders, when a consumer starts. Applications use the ack wait as a lease, so a delivery keeps
- * its deadline. A delivery that may have been lost with its leader is <em>in doubt</em> ({@link Range#hasIgnoredAck}), and does not count against
- * {@code max_deliver}. Owned by the leader's thread.
+ * its deadline, unless the nodes of its route know that it was lost. A delivery that may have been lost with its leader is <em>in doubt</em>
+ * ({@link Range#hasIgnoredAck}), and does not count against {@code max_deliver}. Owned by the leader's thread.
  */
 record InheritedDeliveries(
         PullMember member, JetStreamMemberState state, Redeliveries redeliveries, MatchCursor cursor, long term) {
@@ -23,28 +29,31 @@ record InheritedDeliveries(
     /**
      * @param doubtSinceNanos earlier deliveries count as arrived
      * @param begunNanos when this term has begun
-     * @param forwarded what the nodes have passed on to the clients of this consumer
+     * @param forwarded what the nodes have passed on, by node ID
      */
-    void takeOver(long doubtSinceNanos, long begunNanos, List<ForwardedRun> forwarded) {
+    void takeOver(long doubtSinceNanos, long begunNanos, Map<String, ForwardedReport> forwarded) {
         for (Range range : outstanding(0, Long.MAX_VALUE)) {
             if (range.deadlineNanos() - redeliveries.waitNanos(range.redeliveries()) >= doubtSinceNanos) {
                 replace(range.withIgnoredAck());
             }
         }
-        // With order per key, the log has each delivery in advance, and the nodes cannot tell runs from the ends of a
-        // page.
         boolean isOrdered = state.config().getOrderKeyCount() > 0;
         List<Long> unsent = isOrdered ? List.of() : progress().getUnsentList();
         unsent.forEach(sequence -> outstanding(sequence, sequence).forEach(range -> replace(range.withIgnoredAck())));
-        if (!isOrdered && state.config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL) {
-            // Like an ack, a run proves nothing if it may belong to an earlier consumer with this name.
-            List<ForwardedRun> own = forwarded.stream()
-                    .filter(run -> run.getLast() > state.record().getStaleAcksUntil())
-                    .toList();
-            if (!member.isShared()) {
-                addUnreported(own, begunNanos);
+        List<ForwardedRun> own = forwarded.values().stream()
+                .flatMap(report -> runsIn(report).stream())
+                .toList();
+        if (!member.isShared()) {
+            addUnreported(own, begunNanos);
+        }
+        own.forEach(this::confirm);
+        for (DeliveryRoute route : progress().getRoutesList()) {
+            member.markChanged(); // the next report frees the routes, for which only their leader was charged
+            if (forwarded.keySet().containsAll(route.getNodesList())) {
+                List<ForwardedReport> reports =
+                        route.getNodesList().stream().map(forwarded::get).toList();
+                route.getRunsList().forEach(run -> repeatLost(run, reports, begunNanos));
             }
-            own.forEach(this::confirm);
         }
         boolean hasLeases = hasLeases();
         redeliveries.repeat(
@@ -99,6 +108,37 @@ record InheritedDeliveries(
                     && range.redeliveries() + 1 == run.getDeliveries()
                     && member.rangeLimits().maySplit()) {
                 replace(range.sent(range.term()));
+            }
+        }
+    }
+
+    private List<ForwardedRun> runsIn(ForwardedReport report) {
+        return report.getMembersOrDefault(member.id(), ForwardedRuns.getDefaultInstance())
+                .getRunsList();
+    }
+
+    /** Repeats the deliveries that no node of their route has passed on. The nodes have fenced the old leader, so those cannot arrive later. */
+    private void repeatLost(RoutedRun sent, List<ForwardedReport> reports, long begunNanos) {
+        PendingMessages lost = new PendingMessages();
+        outstanding(sent.getFirst(), sent.getLast()).stream()
+                .filter(range -> range.redeliveries() + 1 == sent.getDeliveries())
+                .forEach(lost::add);
+        for (ForwardedReport report : reports) {
+            // A node forgets the oldest deliveries first, so it knows all that follow a remembered one.
+            long forgottenUntil = sent.getFirstNanos() > begunNanos - report.getCompleteNanos() ? 0 : sent.getLast();
+            for (ForwardedRun run : runsIn(report)) {
+                if (run.getLastConsumerSeq() < sent.getFirstConsumerSeq()) {
+                    forgottenUntil = 0;
+                } else if (run.getDeliveries() == sent.getDeliveries() && run.getLast() >= sent.getFirst()) {
+                    forgottenUntil = Math.min(forgottenUntil, run.getFirst());
+                    lost.remove(run.getFirst(), run.getLast());
+                }
+            }
+            lost.remove(0, forgottenUntil);
+        }
+        for (Range range : lost.ranges()) {
+            if (member.rangeLimits().maySplit()) {
+                redeliveries.repeatPart(range);
             }
         }
     }

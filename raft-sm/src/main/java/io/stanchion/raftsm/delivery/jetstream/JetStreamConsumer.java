@@ -8,7 +8,7 @@ import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import io.stanchion.proto.jetstream.ForwardedRun;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.PullRequest;
 import io.stanchion.proto.jetstream.SequenceInfo;
@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -171,7 +172,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     }
 
     /** See {@link InheritedDeliveries#takeOver}. */
-    void start(long doubtSinceNanos, long begunNanos, List<ForwardedRun> forwarded) {
+    void start(long doubtSinceNanos, long begunNanos, Map<String, ForwardedReport> forwarded) {
         member.serve(this);
         if (isNew) {
             cursor.requireCount();
@@ -762,6 +763,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             order.onReport(report.getJetStreamBuilder());
         }
         redeliveries.addTo(report.getJetStreamBuilder());
+        sender.routed().addTo(report.getJetStreamBuilder());
     }
 
     @Override

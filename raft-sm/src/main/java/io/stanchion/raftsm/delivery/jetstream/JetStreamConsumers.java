@@ -8,8 +8,7 @@ import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
-import io.stanchion.proto.jetstream.ForwardedRun;
-import io.stanchion.proto.jetstream.ForwardedRuns;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -73,8 +72,8 @@ public final class JetStreamConsumers {
 
     private final MatchListCache lists = new MatchListCache();
     private final DeferredConsumers deferred;
-    /** By account, stream and name, for the consumers that have not started yet. */
-    private final Map<List<String>, List<ForwardedRun>> forwarded = new HashMap<>();
+    /** By node ID. */
+    private Map<String, ForwardedReport> forwarded = Map.of();
 
     private long doubtSinceNanos;
     private long begunNanos;
@@ -102,16 +101,10 @@ public final class JetStreamConsumers {
      * @param earlierLeaderNanos when an earlier leader was last known to be active
      * @param ofNodes the deliveries of earlier leaders that the nodes have passed on
      */
-    public void begin(long earlierLeaderNanos, List<ForwardedRuns> ofNodes) {
+    public void begin(long earlierLeaderNanos, Map<String, ForwardedReport> ofNodes) {
         doubtSinceNanos = earlierLeaderNanos - PendingMessages.IN_FLIGHT_NANOS;
         begunNanos = logNanos.getAsLong();
-        for (ForwardedRuns runs : ofNodes) {
-            forwarded
-                    .computeIfAbsent(
-                            List.of(runs.getAccount(), runs.getStream(), runs.getConsumer()),
-                            first -> new ArrayList<>())
-                    .addAll(runs.getRunsList());
-        }
+        forwarded = Map.copyOf(ofNodes);
     }
 
     /** @param isCreated whether the consumer is new, and not only new to this leader. If its name is in use, it results from a reset or a conversion */
@@ -192,7 +185,7 @@ public final class JetStreamConsumers {
         JetStreamConsumer successor = newConsumer(consumer, state, false);
         byId.put(state.id(), successor);
         new ConsumerAdvisories(sink, state).publish(Advisory.Kind.CONSUMER_CREATED);
-        successor.start(Long.MAX_VALUE, begunNanos, List.of()); // no delivery was lost
+        successor.start(Long.MAX_VALUE, begunNanos, Map.of()); // no delivery was lost
         if (settled.ranges() > 0) {
             successor.acknowledge(settled, List.of());
         }
@@ -232,10 +225,7 @@ public final class JetStreamConsumers {
 
     private void start(JetStreamConsumer demand) {
         byId.put(demand.state().id(), demand);
-        JetStreamMemberState state = demand.state();
-        List<ForwardedRun> runs = forwarded.remove(
-                List.of(state.account(), state.stream(), state.record().getName()));
-        demand.start(doubtSinceNanos, begunNanos, runs == null ? List.of() : runs);
+        demand.start(doubtSinceNanos, begunNanos, forwarded);
     }
 
     /** @param isMoved whether another member replaces it. Then its pulls end with a status after which clients pull again */

@@ -9,6 +9,7 @@ import io.stanchion.proto.record.LetterReference;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -110,6 +111,9 @@ public interface JetStreamSink {
     interface BufferHandle {
         /** Identifies the buffer among those of all terms. Never 0. */
         long number();
+
+        /** See {@link OutgoingMessage#routeThrough}. */
+        List<String> route();
 
         /** Adds a message to the next release. Returns false if there is no room. */
         boolean tryAdd(OutgoingMessage message);

@@ -40,6 +40,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private final JetStreamSink sink;
     private final Parts parts;
     private final OutgoingMessage message;
+    private final RoutedDeliveries routed;
 
     /** Null without order per key. With it, all messages are pending before they are sent, and take the path of redeliveries. */
     private final @Nullable KeyOrder order;
@@ -101,8 +102,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         this.sink = sink;
         this.parts = parts;
         config = state.config();
-        message = new OutgoingMessage(
-                state.stream(), state.channel(), state.record().getName());
+        message = new OutgoingMessage(state);
+        routed = new RoutedDeliveries(member);
         mustRepeatInDoubt = !isCreated && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_ALL;
         skip(state);
         JetStreamProgress reported = state.record().getProgress();
@@ -126,6 +127,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     boolean hasAcks() {
         return config.getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE;
+    }
+
+    RoutedDeliveries routed() {
+        return routed;
     }
 
     long deliveredNanos() {
@@ -389,6 +394,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         }
         parts.pacer.onSent(paced, timestampNanos, message.size(), nowNanos);
         parts.sequences.use();
+        routed.add(message.route(), sequence, deliveries + 1, parts.sequences.last(), nowNanos);
         bytesLeft -= message.size();
         following = after;
         lastDone = sequence;
@@ -471,10 +477,11 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         return next;
     }
 
-    void onDeliveredFromBuffer(long sequence, long atNanos) {
+    void onDeliveredFromBuffer(long sequence, List<String> route, long atNanos) {
         parts.sequences.use();
         deliveredNanos = atNanos;
         if (sequence > member.position()) { // otherwise the stream has dropped it since
+            routed.add(route, sequence, 1, parts.sequences.last(), atNanos);
             SequenceSpan one = SequenceSpan.of(sequence, sequence);
             member.addDelivered(parts.redeliveries.outstanding(one, 0, 0, atNanos));
             parts.firstDeliveries.add(one, parts.sequences.last(), member.pending());

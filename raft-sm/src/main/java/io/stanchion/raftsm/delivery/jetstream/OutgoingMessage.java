@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.StreamRecordCursor;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,11 @@ public final class OutgoingMessage {
     private static final int ONE_TENTH_SHIFT = 35;
 
     private final String stream;
+
+    /** The subject of a message that has none. */
     private final ByteString channel;
+
+    private final boolean isTracked;
     private final int prefixLength;
     private final byte[] ackSubject;
     private int ackSubjectLength;
@@ -42,12 +48,13 @@ public final class OutgoingMessage {
     private ByteString headers = ByteString.EMPTY;
     private ByteString data = ByteString.EMPTY;
     private @Nullable LargeMessageReference large;
+    private List<String> route = List.of();
 
-    /** @param channel the subject of a message that has none */
-    OutgoingMessage(String stream, String channel, String consumer) {
-        this.channel = ByteString.copyFromUtf8(channel);
-        byte[] prefix = ("$JS.ACK." + stream + "." + consumer).getBytes(StandardCharsets.UTF_8);
-        this.stream = stream;
+    OutgoingMessage(JetStreamMemberState consumer) {
+        stream = consumer.stream();
+        channel = ByteString.copyFromUtf8(consumer.channel());
+        isTracked = consumer.isTracked();
+        byte[] prefix = ("$JS.ACK." + stream + "." + consumer.record().getName()).getBytes(StandardCharsets.UTF_8);
         prefixLength = prefix.length;
         ackSubject = Arrays.copyOf(prefix, prefixLength + NUMBERS_BYTES_MAX);
     }
@@ -162,5 +169,23 @@ public final class OutgoingMessage {
     /** The size that counts for {@code max_bytes}, flow control and the rate limit. */
     public int size() {
         return subject.size() + ackSubjectLength + headers.size() + dataBytes();
+    }
+
+    /** See {@link JetStreamMemberState#isTracked}. */
+    public boolean isTracked() {
+        return isTracked;
+    }
+
+    /**
+     * The sink calls this when it sends a tracked message. The route also holds for the following messages.
+     *
+     * @param nodes the IDs of the other nodes that may pass it to its client; empty if they are unknown, or if the leader may do that itself
+     */
+    public void routeThrough(List<String> nodes) {
+        route = nodes;
+    }
+
+    List<String> route() {
+        return route;
     }
 }

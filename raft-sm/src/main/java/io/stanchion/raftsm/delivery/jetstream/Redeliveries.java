@@ -329,12 +329,17 @@ final class Redeliveries {
     void repeat(Predicate<Range> which) {
         for (Range range : pending.ranges()) {
             if (isOutstanding(range) && !range.isExhausted() && which.test(range)) {
-                pending.remove(range.first(), range.last());
-                pending.add(withoutFailure(range, DUE));
-                member.markChanged();
+                repeatPart(range);
             }
         }
         expireDueBeyondLimit();
+    }
+
+    /** The same for these outstanding messages. */
+    void repeatPart(Range range) {
+        pending.remove(range.first(), range.last());
+        pending.add(withoutFailure(range, DUE));
+        member.markChanged();
     }
 
     /** Continues with the messages that an earlier leader has found exhausted. They are owed a dead letter, or the limit has changed. */

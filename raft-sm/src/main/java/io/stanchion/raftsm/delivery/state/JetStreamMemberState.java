@@ -47,4 +47,14 @@ public record JetStreamMemberState(
     public static long duration(long nanos) {
         return Math.max(0, Math.min(nanos, 1L << 61));
     }
+
+    /**
+     * Whether the nodes tell a new leader which deliveries they have passed on. With order per key, the log has each delivery in advance, and the
+     * nodes could not tell runs from the ends of a page.
+     */
+    public boolean isTracked() {
+        return config().getOrderKeyCount() == 0
+                && config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_NONE
+                && config().getAckPolicy() != ConsumerConfig.AckPolicy.ACK_FLOW_CONTROL;
+    }
 }
