@@ -36,6 +36,7 @@ public enum Limit {
     PENDING_REPLIES(Action.DROPS),
     TRACE_EVENTS(Action.DROPS),
     MALFORMED_SUBJECT(Action.DROPS),
+    FORBIDDEN_SUBJECT(Action.DROPS),
 
     // Links and other nodes
     LOAD_SHEDDING(Action.DROPS),

@@ -214,8 +214,7 @@ public enum Difference {
     IMPORT_FAN_OUT(
             Area.ACCOUNTS,
             "Lets the subscriptions of an importer slow down the exporter.",
-            "[Disconnects clients of the importer](accounts.md) if messages that match more than 512 of its subscriptions take too much"
-                    + " time.",
+            "Does so for 4096 connections and 512 further subscriptions on each node. [Disconnects clients beyond that](accounts.md), and warns, if they hold up the exporter for a second.",
             "One account must not stall another."),
     IMPORTED_ANSWER_PERMISSIONS(
             Area.ACCOUNTS,
@@ -280,7 +279,7 @@ public enum Difference {
     MIXED_JETSTREAM(
             Area.JETSTREAM,
             "Forms one JetStream over routes, gateways, and leaf links of the system account.",
-            "Has one JetStream for each cluster of Stanchion nodes. Clients and sources [name the domain](jetstream.md#links) of another"
+            "Has one JetStream for each cluster of Stanchion nodes, and warns of such a link. Clients and sources [name the domain](jetstream.md#links) of another"
                     + " cluster.",
             "The replication protocols differ."),
     STORAGE_COUNTED_ONCE(
@@ -695,13 +694,13 @@ public enum Difference {
     INBOXES_AT_RESTRICTED_SPOKE(
             Area.LINKS,
             "Tells a leaf node with permissions every inbox to which it may publish.",
-            "Hides [the inboxes behind other links](leaf-nodes.md) while the account offers NATS Streaming to links.",
+            "Hides [the inboxes behind other links](leaf-nodes.md#permissions) while the account offers NATS Streaming to links, and warns. Replies and pulls arrive, but a push consumer of that leaf node does not start for such an inbox. While an inbox is hidden, a pull there outlives its client, and its messages wait for `ack_wait`.",
             "The leaf node could forge streaming deliveries to those inboxes."),
     LEAF_STORED_SUBJECT(
             Area.LINKS,
-            "Checks the permissions of a leaf link only for the deliver subject of a JetStream delivery.",
-            "[Checks the stored subject too](leaf-nodes.md#permissions), and logs a dropped delivery.",
-            "Clients see the stored subject, so a link could forge a denied subject."),
+            "Shows every receiver the stored subject of a JetStream delivery, also if the leaf link may not publish to that subject.",
+            "Shows it, unchecked, to the subscribers of the deliver subject or inbox, to mirrors and to sources. [Wildcard subscribers and streams](leaf-nodes.md#permissions) that match it see the deliver subject instead. Drops such a delivery, and warns, if it goes neither to an inbox nor to a literal subscription.",
+            "A link could forge a publish to a denied subject."),
     LEAF_AFTER_RELOAD(
             Area.LINKS,
             "After a reload has removed a stream import, still sends its messages to a leaf link. Still announces a removed mapping or service import.",
@@ -715,7 +714,7 @@ public enum Difference {
     ROUTE_IMPORT_PERMISSIONS(
             Area.LINKS,
             "Applies `import` of a route only to subscriptions.",
-            "Also checks each message that comes in.",
+            "Also checks each message that comes in, and warns of a dropped one.",
             "A subscriber to `>` must get nothing that `import` denies."),
     DELIVERY_SUBJECT_BEHIND_GATEWAY(
             Area.LINKS,
@@ -730,8 +729,8 @@ public enum Difference {
     LINK_FLOOD(
             Area.LINKS,
             "Lets all accounts wait behind one account that floods a route or a gateway.",
-            "[Drops plain messages of that account](super-cluster.md#accounts-queue-groups-and-requests) at a delay of 0.6 s, and warns.",
-            "These protocols have no flow control by account."),
+            "If another account is in use, [drops messages of the flood](super-cluster.md#accounts-queue-groups-and-requests) at a delay of 1.5 s, and warns.",
+            "These protocols have no flow control by account, and one account must not stall another."),
     ROUTE_CONNECTION_LIMIT(
             Area.LINKS,
             "Counts the clients of all routed servers against `max_connections` of an account.",

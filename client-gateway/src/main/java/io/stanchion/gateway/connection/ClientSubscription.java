@@ -152,7 +152,7 @@ final class ClientSubscription implements Subscriber, TraceAware {
                 || !tryClaim()) {
             return false;
         }
-        Message shown = JetStreamDelivery.forClient(message);
+        Message shown = JetStreamDelivery.forSubscription(message, pattern);
         OutboundBuffer outbound = writer.outbound();
         int budgetBytes = QueuedDelivery.budgetBytes(shown);
         if (outbound.mayAppend(budgetBytes)) {

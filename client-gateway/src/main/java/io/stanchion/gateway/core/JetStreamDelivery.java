@@ -33,6 +33,32 @@ public final class JetStreamDelivery {
         return reply == null || !reply.startsWith(ACK) ? message : withoutSuffix(message, reply);
     }
 
+    /**
+     * Like {@link #forClient}, for one subscription. A subscriber to {@code orders.>} would take a delivery of {@code orders.paid} for a publish to
+     * that subject. If a link may not publish there, such a subscriber sees the deliver subject instead.
+     */
+    public static Message forSubscription(Message message, Subject pattern) {
+        Subject reply = message.reply();
+        if (reply == null || !reply.startsWith(ACK)) {
+            return message;
+        }
+        Message shown = withoutSuffix(message, reply);
+        return message.sender() != null && pattern.matches(shown.subject()) && mayBeForged(message, shown.subject())
+                ? shown.withSubjects(message.subject(), shown.reply())
+                : shown;
+    }
+
+    /** Whether a delivery comes from a link that may not publish to its stored subject. Of a link of another node, only the login is known. */
+    public static boolean mayBeForged(Message delivery, Subject stored) {
+        PublishingClient sender = delivery.originalSender();
+        if (sender instanceof LinkAsSender link) {
+            return !link.permissions().publish().permits(stored);
+        }
+        return sender instanceof PublishingClient.Remote
+                && delivery.term() == null
+                && sender.login().isRestricted();
+    }
+
     private static Message withoutSuffix(Message message, Subject reply) {
         int at = separator(reply);
         return at < 0 ? message : message.withSubjects(after(reply, at), Subject.copyOf(reply.array(), 0, at));

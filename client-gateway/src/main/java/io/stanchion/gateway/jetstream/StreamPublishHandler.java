@@ -208,13 +208,13 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
                 && original.isPattern()
                 && original.isLiteral()
                 && isAddressable(original)
-                && !isBeyondImport(delivery, original);
+                && !bypassesPermissions(delivery, original);
         return delivery.withSubjects(isKept ? original : delivery.subject(), null);
     }
 
-    /** Another account must not write to a subject of this stream, such as a key, that is not shared with that account. */
-    private boolean isBeyondImport(Message delivery, Subject original) {
-        return delivery.sender() instanceof CrossAccountSender
+    /** Another account or a link must not write to a subject of this stream, such as a key, to which it cannot publish. */
+    private boolean bypassesPermissions(Message delivery, Subject original) {
+        return (delivery.sender() instanceof CrossAccountSender || JetStreamDelivery.mayBeForged(delivery, original))
                 && (config.hasSubjectTransform()
                         || config.hasRepublish()
                         || config.getSourcesCount() > 0

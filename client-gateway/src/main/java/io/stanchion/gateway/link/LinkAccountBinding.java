@@ -67,6 +67,9 @@ public final class LinkAccountBinding {
     private volatile boolean namesSpokeClusters;
     private volatile boolean isClosed;
 
+    /** How often the router has announced {@link InterestFilter#STAND_IN} to a leaf link. Guarded by the lock of that router. */
+    private int standIns;
+
     // Owned by the link's event loop
     private long chargedBytes;
     private Subject lastCluster = Subject.of("");
@@ -242,6 +245,12 @@ public final class LinkAccountBinding {
     }
 
     private void sendInterest(Subject pattern, @Nullable Subject queue, String spokeCluster, int weight) {
+        if (nameOnWire == null && queue == null && pattern.equals(InterestFilter.STAND_IN)) {
+            standIns += weight > 0 ? 1 : -1;
+            if (standIns != weight) {
+                return; // neither the first nor the last
+            }
+        }
         link.output().send(windows.plain(), new InterestLine(onWire(spokeCluster), nameOnWire, pattern, queue, weight));
     }
 
@@ -252,6 +261,7 @@ public final class LinkAccountBinding {
         if (inbound == null) {
             charge(accountLink.onInterest(line.pattern(), line.queue(), clusterName, line.weight()));
         } else {
+            link.context().jetStreamWarnings().onInterest(link, accountLink.account(), line);
             inbound.onInterest(new RouterLink.Key(line.pattern(), line.queue(), clusterName), line.weight());
         }
     }

@@ -9,6 +9,7 @@ import io.stanchion.gateway.connection.GatewayContext;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.link.wire.LinkJson;
@@ -43,6 +44,7 @@ public final class LinkContext {
     private final LinkServingCoordinator serving;
     private final ClientMemoryQuota memory;
     private final LinkDirectory links = new LinkDirectory();
+    private final JetStreamWarnings jetStreamWarnings = new JetStreamWarnings(this);
     private final ConnectionSlots loginSlots;
     private final FairExecutor lookups =
             new FairExecutor(Threads.numberedDaemons("link-dns"), ConcurrencyLimits.of(LOOKUP_THREADS_MAX));
@@ -181,6 +183,10 @@ public final class LinkContext {
         }
     }
 
+    public JetStreamWarnings jetStreamWarnings() {
+        return jetStreamWarnings;
+    }
+
     public LearnedAccounts learnedAccounts() {
         return learnedAccounts;
     }
@@ -219,6 +225,19 @@ public final class LinkContext {
     boolean hasSeveralTenants() {
         int builtIn = server.authenticator().admitsToDefaultAccount() ? 1 : 2;
         return accounts().all().size() - builtIn > 1;
+    }
+
+    /** Like {@link #hasSeveralTenants}, but an account in which no application listens does not count. */
+    boolean hasActiveTenantBesides(String name) {
+        for (Account account : accounts().all()) {
+            boolean isTenant = !account.equals(accounts().system())
+                    && (!account.equals(accounts().global())
+                            || server.authenticator().admitsToDefaultAccount());
+            if (isTenant && !account.name().equals(name) && account.router().hasApplicationInterest()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     ConnectionSlots loginSlots() {

@@ -95,8 +95,8 @@ final class LinkInput implements LinkSink {
         }
 
         @Override
-        public boolean hasSeveralTenants() {
-            return context.hasSeveralTenants();
+        public boolean hasActiveTenantBesides(Subject account) {
+            return context.hasActiveTenantBesides(account.toString());
         }
 
         @Override

@@ -31,8 +31,11 @@ final class LoadShedder {
     private static final long STEP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
     // The delays at which dropping starts and stops (hysteresis).
-    private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
-    private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    // A request and its reply may both wait, and clients time out after 5 s.
+    private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(1300);
+
+    private static final long COST_DECAY_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
     /** The time that an account gets for its other flows, from its first drop until the delay is short again. */
     private static final long SPARED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
@@ -49,8 +52,6 @@ final class LoadShedder {
     /** The tenants that have sent a message over the link. */
     private final Map<Subject, Tenant> tenants = new HashMap<>();
 
-    private @Nullable Subject firstSender;
-    private boolean hasSeenSeveralSenders;
     private @Nullable Subject currentAccount;
     private @Nullable Subject currentSender;
 
@@ -74,8 +75,8 @@ final class LoadShedder {
         /** False for an account that the link does not serve, and for what the system account sends itself. */
         boolean mayDrop(Subject account, Subject sender);
 
-        /** Whether this node serves several accounts besides the system account, so that one of them may wait in the queue unseen. */
-        boolean hasSeveralTenants();
+        /** Whether another account is in use, so that its messages may wait in the queue unseen. */
+        boolean hasActiveTenantBesides(Subject account);
 
         long roundTripNanos();
 
@@ -97,6 +98,10 @@ final class LoadShedder {
         Flow flowOf(Subject sender) {
             boolean hasRoom = flows.size() < FLOWS_MAX || sender.equals(account) || flows.containsKey(sender);
             return flows.computeIfAbsent(hasRoom ? sender : RequestInfoHeader.UNKNOWN_ACCOUNT, key -> new Flow(this));
+        }
+
+        boolean hasImporters() {
+            return flows.size() > (flows.containsKey(account) ? 1 : 0);
         }
 
         DoubleStream costsNanos() {
@@ -161,10 +166,6 @@ final class LoadShedder {
     }
 
     private Flow flowOf(Subject account, Subject sender) {
-        if (firstSender == null) {
-            firstSender = sender;
-        }
-        hasSeenSeveralSenders |= !sender.equals(firstSender);
         return tenants.computeIfAbsent(account, Tenant::new).flowOf(sender);
     }
 
@@ -199,15 +200,13 @@ final class LoadShedder {
         long lengthNanos = isBusy ? Math.min(elapsedNanos, STEP_NANOS_MAX) : elapsedNanos;
         roundTripNanosMin = Math.min(roundTripNanosMin, source.roundTripNanos());
         setDelay(isBusy ? delayNanos + lengthNanos : Math.max(0, delayNanos - lengthNanos));
-        if (isBusy
-                && delayNanos - roundTripNanosMin >= START_NANOS
-                && (hasSeenSeveralSenders || source.hasSeveralTenants())) {
+        if (isBusy && delayNanos - roundTripNanosMin >= START_NANOS) {
             dropCostliest();
         }
         if (delayNanos > 0) {
             probe(lengthNanos);
         }
-        double decay = Math.exp(-(double) lengthNanos / START_NANOS);
+        double decay = Math.exp(-(double) lengthNanos / COST_DECAY_NANOS);
         for (Tenant tenant : tenants.values()) {
             tenant.flows.values().forEach(flow -> flow.costNanos *= decay);
             tenant.flows
@@ -221,6 +220,9 @@ final class LoadShedder {
         Tenant costliest = Collections.max(
                 tenants.values(),
                 Comparator.comparingDouble(tenant -> tenant.costsNanos().sum()));
+        if (!costliest.hasImporters() && !source.hasActiveTenantBesides(costliest.account)) {
+            return; // nobody else waits, so TCP may hold the other server back
+        }
         costliest.hasDroppedFlows = true;
         double costlyNanos = costliest.costsNanos().max().orElse(0) / 2;
         for (Flow flow : costliest.flows.values()) {

@@ -257,4 +257,16 @@ class StreamImportsTest {
         assertThat(pull.getImporter()).isEqualTo("C");
         assertThat(pull.getImporterInbox().toStringUtf8()).isEqualTo("worker");
     }
+
+    @Test
+    void shouldNotLetARestrictedLinkChooseASubjectOfTheStream() {
+        js.hasStrictPermissions = false;
+
+        for (String stored : List.of("t.a", "s.secret")) {
+            js.router.publish(message("s.in", PublishingClient.remote("edge", true))
+                    .withSubjects(Subject.of("s.in"), Subject.of("$JS.ACK.T.C.1.1.1.1.0@" + stored)));
+        }
+
+        assertThat(stored()).containsExactly("t.a", "s.in");
+    }
 }

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.connection.ConnectionLimits;
+import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -144,5 +145,19 @@ class LargeLinkMessageReaderTest {
         assertThat(held).extracting(ByteBuf::readableBytes).containsExactly(1);
         assertThat(node.totals().traffic().inOversized()).isOne();
         assertThat(node.server.metrics().largeMessages().waiting()).isZero();
+    }
+
+    @Test
+    void shouldCloseASlowLinkWhoseMessageHoldsTheMemoryThatAnotherAccountWaitsFor() throws Exception {
+        try (LinkFixture strict = new LinkFixture(node.server.limits().withWriteDeadlineMillis(50));
+                RawPeer client = RawPeer.connect(strict.server.port())) {
+            RawPeer slow = strict.logIn(strict.listen(PATIENT, null), "{}");
+            slow.say("LMSG a " + ALL_MEMORY_BYTES, "only the beginning");
+            await().until(() -> strict.server.metrics().largeMessages().bytes() > 0);
+
+            client.say("CONNECT {}", "PUB b " + LARGE_BYTES, "only the beginning");
+
+            assertThat(result(strict.nextAccepted().closed)).isEqualTo(CloseReason.STALE_CONNECTION);
+        }
     }
 }

@@ -29,7 +29,7 @@ class LoadShedderTest {
     private long roundTripMillis;
     private long transferMillis;
     private int pings;
-    private boolean hasSeveralTenants;
+    private boolean isAlone;
 
     private final LoadShedder shedder = new LoadShedder(new Peer(), () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
 
@@ -40,8 +40,8 @@ class LoadShedderTest {
         }
 
         @Override
-        public boolean hasSeveralTenants() {
-            return hasSeveralTenants;
+        public boolean hasActiveTenantBesides(Subject account) {
+            return !isAlone;
         }
 
         @Override
@@ -58,28 +58,28 @@ class LoadShedderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {11, 30, 100})
-    void shouldDropOnlyTheFloodAndDelayOthersByLessThanASecond(int costMillis) {
+    void shouldDropOnlyTheFloodAndDelayOthersByLessThanTwoSeconds(int costMillis) {
         sendEvery10Millis(HEAVY, 20_000, costMillis);
         sendEvery10Millis(OTHER, 20_000, 3);
         readAll();
 
         assertThat(dropped).containsOnly(HEAVY);
-        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(2000);
     }
 
     @Test
-    void shouldDelayTheFirstMessageOfAnotherAccountByLessThanASecond() {
-        hasSeveralTenants = true;
+    void shouldDelayTheFirstMessageOfAnotherAccountByLessThanTwoSeconds() {
         sendEvery10Millis(HEAVY, 5000, 30);
         send(OTHER, 4000, 1);
         readAll();
 
-        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(2000);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"EXPORTER", "SYS"})
     void shouldDropOnlyTheRequestsOfTheImporterThatFloods(String name) {
+        isAlone = true;
         Subject exporter = Subject.of(name);
         for (int at = 0; at < 20_000; at += 10) {
             send(exporter, HEAVY, at, 30);
@@ -89,7 +89,7 @@ class LoadShedderTest {
         readAll();
 
         assertThat(dropped).containsOnly(HEAVY);
-        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(2000);
     }
 
     @ParameterizedTest
@@ -102,12 +102,12 @@ class LoadShedderTest {
         readAll();
 
         assertThat(dropped).doesNotContain(OTHER);
-        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(2000);
     }
 
     @Test
     void shouldDeliverAgainAfterTheFlood() {
-        sendEvery10Millis(HEAVY, 100, 200);
+        sendEvery10Millis(HEAVY, 200, 200);
         send(OTHER, 0, 0);
         readAll();
         assertThat(dropped).isNotEmpty();
@@ -127,11 +127,12 @@ class LoadShedderTest {
         readAll();
 
         assertThat(dropped).containsOnly(HEAVY, second);
-        assertThat(longestWaitMillis.get(OTHER)).isLessThan(1000);
+        assertThat(longestWaitMillis.get(OTHER)).isLessThan(2000);
     }
 
     @Test
     void shouldDropNothingIfOnlyTheSystemAccountSharesTheLink() {
+        isAlone = true;
         sendEvery10Millis(HEAVY, 5000, 30);
         sendEvery10Millis(SYSTEM, 5000, 1);
         assertNothingIsDropped();
@@ -153,7 +154,7 @@ class LoadShedderTest {
     @Test
     void shouldDeliverAShortBurst() {
         sendLightTraffic();
-        sendEvery10Millis(HEAVY, 100, 50);
+        sendEvery10Millis(HEAVY, 100, 110);
         assertNothingIsDropped();
     }
 

@@ -11,6 +11,7 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.memory.MemoryBoundedMap;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.nio.ByteBuffer;
@@ -176,7 +177,22 @@ final class ImportReplyRouter implements AutoCloseable {
                 : AuthorizedRecipient.ofJetStream(Login.FOREIGN, false);
         Message returned =
                 new Message(path.reply, back, answer.headerBytes(), answer.content(), answer.term(), sender, recipient);
+        if (path.recipient != null) {
+            reportIfWithheld(path.reply, path.recipient);
+        }
         return Backpressure.tryExport(() -> here.publishOrQueue(returned));
+    }
+
+    /** An inbox without its requester is ordinary: the request has timed out. */
+    private void reportIfWithheld(Subject reply, AuthorizedRecipient requester) {
+        if (!ReplyAuthorizer.isInbox(reply) && here.destination(reply, requester) == null && here.hasInterest(reply)) {
+            here.limitCounters()
+                    .record(
+                            Limit.FORBIDDEN_SUBJECT,
+                            "dropped the answer of an imported service; let the requester publish to its reply subject user={} subject={}",
+                            requester.login().user(),
+                            reply);
+        }
     }
 
     /** Clients read the sequences from the ack subject of a pulled message, so it stays. As with nats-server, acks need an import of their own. */

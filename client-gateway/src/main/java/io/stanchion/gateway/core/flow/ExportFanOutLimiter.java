@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  * Protects the time of an account on one thread from the accounts that import its streams. Their subscriptions are in the exporter's router, so
  * 30 000 of them cost the exporter several milliseconds for each message. A queue in between would only postpone the problem.
  *
- * <p>An importer may always have 512 matches for a message, and any number while the exporter has time to spare. If larger fan-outs take more than
- * half of the exporter's time for 250 ms, the importer is a slow consumer: its connections with the most matches are closed until 512 are left.
- * Owned by that thread.
+ * <p>An importer may always have one match on each of 4096 connections and 512 further matches, and any number while the exporter has time to
+ * spare. If larger fan-outs take more than half of the exporter's time for a second, the importer is a slow consumer: its connections with the most
+ * matches are closed until the others are within these limits. Owned by that thread.
  */
 public final class ExportFanOutLimiter {
     static final int MATCHES_MAX = 512;
+    static final int CONNECTIONS_MAX = 4096;
 
-    private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     // The present operation: its first message with a large fan-out, or else its latest one
     private @Nullable Object message;
@@ -107,10 +108,12 @@ public final class ExportFanOutLimiter {
     }
 
     private static void disconnectLargest(Map<SubscriptionOwner, Integer> counted) {
-        Map<ImporterResubscribeLimit, Integer> byAccount = new HashMap<>();
+        Map<ImporterResubscribeLimit, Integer> connections = new HashMap<>();
+        Map<ImporterResubscribeLimit, Integer> furtherMatches = new HashMap<>();
         counted.entrySet().stream().sorted(Map.Entry.comparingByValue()).forEachOrdered(each -> {
             SubscriptionOwner receiver = each.getKey();
-            if (byAccount.merge(receiver.probation(), each.getValue(), Integer::sum) > MATCHES_MAX) {
+            if (connections.merge(receiver.probation(), 1, Integer::sum) > CONNECTIONS_MAX
+                    || furtherMatches.merge(receiver.probation(), each.getValue() - 1, Integer::sum) > MATCHES_MAX) {
                 receiver.probation().begin();
                 receiver.disconnectForFanOut();
             }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** Selects the interest that may be announced on a link. It must always give the same answer for the same arguments. */
 @FunctionalInterface
 public interface InterestFilter {
+    /** Announced, if it is allowed, once for each inbox with {@link #hidesOtherLinks hidden} subscribers. The listener must add these up. */
+    Subject STAND_IN = Subject.of("_INBOX.>");
+
     /** @param queueGroup null for plain subscriptions */
     boolean allows(Subject pattern, @Nullable Subject queueGroup);
 

@@ -41,6 +41,17 @@ final class InterestTrie {
         return root.isEmpty();
     }
 
+    /** Whether each pattern begins with one of these tokens. */
+    boolean hasOnly(List<Subject> firstTokens) {
+        TokenMap others = root.children();
+        for (Subject token : firstTokens) {
+            byte[] bytes = token.array();
+            TrieNode child = others.get(TokenHash.of(bytes, 0, bytes.length), bytes, 0, bytes.length);
+            others = child == null ? others : others.without(child);
+        }
+        return root.withChildren(others).isEmpty();
+    }
+
     /** Updates the subscriptions with exactly this pattern. */
     InterestTrie with(Subject pattern, UnaryOperator<SubscriberSet> change) {
         return newState(with(root, pattern, 0, change));

@@ -60,6 +60,7 @@ final class LinkInterestView {
         if (!isAnnounced(pattern, group)) {
             return;
         }
+        announceStandIn(needsStandIn(pattern, group, before), needsStandIn(pattern, group, after));
         for (String spoke : spokeClusters(before, after)) {
             int weight = weight(pattern, after, group, spoke);
             if (weight != weight(pattern, before, group, spoke)) {
@@ -70,12 +71,33 @@ final class LinkInterestView {
 
     /** Announces how this view of some subscriptions differs from the previous view, if there was one. */
     void onReplaced(@Nullable LinkInterestView previous, Subject pattern, @Nullable Subject group, Members members) {
+        announceStandIn(
+                previous != null && previous.needsStandIn(pattern, group, members),
+                needsStandIn(pattern, group, members));
         for (String spoke : spokeClusters(members, Members.NONE)) {
             int before = previous == null ? 0 : previous.announced(pattern, members, group, spoke);
             int after = announced(pattern, members, group, spoke);
             if (after != before) {
                 listener.onInterest(pattern, group, spoke, after);
             }
+        }
+    }
+
+    private boolean needsStandIn(Subject pattern, @Nullable Subject group, Members members) {
+        return group == null
+                && filter.hidesOtherLinks(pattern)
+                && InterestFilter.STAND_IN.covers(pattern)
+                && (filter.isIsolated()
+                                ? members.linked().reachableFromIsolated(link)
+                                : members.linked().reachableFrom(link))
+                        > 0
+                && isAnnounced(pattern, null)
+                && isAnnounced(InterestFilter.STAND_IN, null);
+    }
+
+    private void announceStandIn(boolean before, boolean after) {
+        if (before != after) {
+            listener.onInterest(InterestFilter.STAND_IN, null, "", after ? 1 : 0);
         }
     }
 

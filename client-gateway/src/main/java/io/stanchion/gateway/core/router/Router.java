@@ -33,6 +33,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,11 @@ public final class Router implements MessageBus {
     private static final Subject CLIENTS_GROUP = Subject.of("_sys_");
 
     private static final Subject ALL_SUBJECTS = Subject.of(">");
+
+    /** The first tokens of what servers subscribe to by themselves, also in an account that nobody uses. */
+    private static final List<Subject> SERVER_TOKENS = Stream.of("$SYS", "$JS", "$LDS", "$MQTT", "_GR_", "_R_")
+            .map(Subject::of)
+            .toList();
 
     private final InterestTable table;
     private final LimitCounters limitCounters;
@@ -474,6 +480,11 @@ public final class Router implements MessageBus {
     /** Whether this literal subject has a subscriber on any known node or behind any link. */
     public boolean hasInterest(Subject subject) {
         return mayMatch(subject, found -> !found.isEmpty());
+    }
+
+    /** Whether a client, a stream, an import or NATS Streaming listens in this account, on any known node or behind any link. */
+    public boolean hasApplicationInterest() {
+        return !trie().hasOnly(SERVER_TOKENS);
     }
 
     /** Tests the subscribers of each matching pattern. Assumes true if thousands of wildcard patterns would have to be searched. */

@@ -108,8 +108,18 @@ final class AcceptedLeafDialect implements LinkDialect {
                         CloseReason.CLIENT_CLOSED);
             } else if (tryAdmit(hello)) {
                 establish(hello);
+                warnOfJetStream(connect);
             }
         });
+    }
+
+    private void warnOfJetStream(LinkJson connect) {
+        if (established != null) {
+            context.jetStreamWarnings().onLeafLink(link, established.account, connect.text("domain"));
+            if (connect.flag("jetstream") && established.rules.hidesPermittedInboxes()) {
+                context.jetStreamWarnings().onHiddenInboxes(link);
+            }
+        }
     }
 
     private boolean tryAdmit(SpokeConnectOptions hello) {
@@ -230,7 +240,7 @@ final class AcceptedLeafDialect implements LinkDialect {
     public void onMessage(MessageFrame frame) {
         Established present = Objects.requireNonNull(established);
         if (frame.contentLength() > limits.payloadMaxBytes()) {
-            present.traffic.logDropped("Maximum Payload Violation", frame.subject());
+            present.traffic.logDropped(Limit.LINK_MESSAGE_SIZE, "Maximum Payload Violation", frame.subject());
         } else if (!present.traffic.tryDeliver(frame)
                 && present.rules.advertised().isViolatedByMessage(frame.subject())) {
             onForbiddenMessage(present, frame.subject());

@@ -36,6 +36,10 @@ final class AcceptedLeafRules implements LeafRules {
     private final Permissions permissions;
     private final boolean isRestricted;
     private final boolean hasStreamingOverLinks;
+
+    /** Whether the spoke may answer to inboxes of this cluster whose names it must not learn. */
+    private final boolean hidesOwnInboxes;
+
     private final SubjectRules receivable;
     private final List<Subject> deniedBySpoke;
     private final List<Subject> streamingRequests;
@@ -57,6 +61,8 @@ final class AcceptedLeafRules implements LeafRules {
         this.isRestricted = !permissions.areAll();
         this.hasStreamingOverLinks = account.router().offersStreamingToLinks()
                 && !account.router().streaming().requests().isEmpty();
+        this.hidesOwnInboxes =
+                hasStreamingOverLinks && mayAnswer() && !permissions.publish().permitsAllOf(INBOXES);
         this.receivable = LeafSubjectPermissions.withoutGroups(permissions.subscribe());
         this.deniedBySpoke = deniedBySpoke;
         this.streamingRequests = streamingRequestsOf(account, permissions);
@@ -108,7 +114,7 @@ final class AcceptedLeafRules implements LeafRules {
 
     /** What a restricted spoke is told in place of the inboxes whose names it must not learn. */
     List<Subject> inboxWildcards() {
-        return Stream.of(INBOXES, PUBLISH_ACKS)
+        return (hidesOwnInboxes ? Stream.of(INBOXES, PUBLISH_ACKS) : Stream.of(PUBLISH_ACKS))
                 .filter(inboxes ->
                         isRestricted && LeafSubjectPermissions.permitsInterest(advertised.exports(), inboxes, null))
                 .toList();
@@ -131,10 +137,7 @@ final class AcceptedLeafRules implements LeafRules {
         }
         // Libraries use no queue groups for inboxes, and a queue gets only messages that name it.
         if (group == null && (INBOXES.covers(pattern) || PUBLISH_ACKS.covers(pattern))) {
-            // A push consumer of the spoke waits for exactly its deliver subject.
-            return pattern.isLiteral()
-                    && INBOXES.covers(pattern)
-                    && permissions.publish().permits(pattern);
+            return INBOXES.covers(pattern) && announcesInbox(pattern);
         }
         boolean isAnnounced = LeafSubjectPermissions.permitsInterest(permissions.publish(), pattern, null)
                 || LeafSubjectPermissions.anyOverlaps(streamingRequests, pattern);
@@ -144,10 +147,21 @@ final class AcceptedLeafRules implements LeafRules {
         return isAnnounced;
     }
 
+    /** At the spoke, a push consumer waits for exactly its deliver subject, and a pull ends with the interest in its inbox. */
+    private boolean announcesInbox(Subject pattern) {
+        return hidesOwnInboxes
+                ? pattern.isLiteral() && permissions.publish().permits(pattern)
+                : LeafSubjectPermissions.permitsInterest(advertised.exports(), pattern, null);
+    }
+
     /** Only this cluster keeps a spoke from forging messages to a streaming inbox. Behind another link, the secret name is the only protection. */
     @Override
     public boolean hidesOtherLinks(Subject pattern) {
         return isRestricted && hasStreamingOverLinks && INBOXES.covers(pattern);
+    }
+
+    boolean hidesPermittedInboxes() {
+        return hidesOtherLinks(INBOXES) && LeafSubjectPermissions.permitsInterest(advertised.exports(), INBOXES, null);
     }
 
     /** Whether this node has announced a wildcard that also matches subjects outside the spoke's list. */

@@ -123,6 +123,8 @@ final class DialledLeafDialect implements LinkDialect {
                 .put("name", context.serverName())
                 .put("cluster", context.clusterName())
                 .put("headers", true)
+                .putIfSet("jetstream", context.jetStreamDomain() != null)
+                .putIfSet("domain", Objects.requireNonNullElse(context.jetStreamDomain(), ""))
                 .put("protocol", Link.PROTOCOL_VERSION)
                 .put("remote_account", remote.account())
                 .putIfSet("is_hub", !remote.role().isSpoke())
@@ -159,6 +161,7 @@ final class DialledLeafDialect implements LinkDialect {
         established = new Established(rules, traffic, served);
         traffic.start(served);
         hub.onEstablished();
+        context.jetStreamWarnings().onLeafLink(link, account, info.text("domain"));
     }
 
     /** New permissions take effect through a new link, on which both sides announce all their interest again. */

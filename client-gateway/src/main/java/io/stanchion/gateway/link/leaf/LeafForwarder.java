@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.JetStreamControlSubjects;
+import io.stanchion.gateway.core.account.ReplyAuthorizer;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.LoopMarker;
@@ -23,12 +24,12 @@ import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
 import io.stanchion.gateway.wire.NatsLineEncoder;
+import io.stanchion.limit.Limit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The interest and the messages of an established leaf link, which are the same for a hub and a spoke. Owned by the link's event loop. */
 final class LeafForwarder implements InterestFilter {
-    /** So that another server cannot fill the disk. */
-    private static final int DROPS_LOGGED_MAX = 20;
 
     /** Subjects may be this many times {@code max_control_line}, because a JetStream delivery adds a second subject to that of its client. */
     private static final int SUBJECTS_FACTOR = 2;
@@ -45,7 +46,6 @@ final class LeafForwarder implements InterestFilter {
     private final boolean sharesJetStream;
 
     private final boolean isOfSystem;
-    private int drops;
 
     /** @param cluster of the other server */
     LeafForwarder(
@@ -159,7 +159,8 @@ final class LeafForwarder implements InterestFilter {
             return false;
         }
         Subject reply = frame.reply();
-        if (checkLength(frame.subject(), reply) && (reply == null || checkReply(RoutedReplyPrefix.strip(reply)))) {
+        if (checkLength(frame.subject(), reply)
+                && (reply == null || checkReply(match.subject(), RoutedReplyPrefix.strip(reply)))) {
             // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply
             // subject.
             Subject plainReply =
@@ -195,8 +196,8 @@ final class LeafForwarder implements InterestFilter {
         return isPermitted ? mapped : null;
     }
 
-    /** The reply of a JetStream delivery tells clients another subject, which must be permitted too. */
-    private boolean checkReply(Subject reply) {
+    /** The reply of a JetStream delivery tells clients another subject. That must be permitted too, unless a consumer may deliver here. */
+    private boolean checkReply(Subject subject, Subject reply) {
         if (RoutedReplyPrefix.isIn(reply)) {
             logDropped("Publish Violation by a reply with two prefixes", reply);
             return false;
@@ -206,9 +207,10 @@ final class LeafForwarder implements InterestFilter {
             return false;
         }
         for (Subject shown : JetStreamDelivery.shownSubjects(reply)) {
-            if (!rules.permissions().publish().permits(shown)) {
+            if (!rules.permissions().publish().permits(shown) && !mayBeDeliverSubject(subject)) {
                 logDropped(
-                        "Publish Violation by a JetStream delivery; permit the subjects of the stream on this link",
+                        "Publish Violation by a JetStream delivery that goes neither to an inbox nor to a literal subscription;"
+                                + " permit the subjects of the stream on this link",
                         shown);
                 return false;
             }
@@ -216,25 +218,29 @@ final class LeafForwarder implements InterestFilter {
         return true;
     }
 
+    /** A pull names an inbox. A push consumer, a mirror and a source need a subscription without wildcards. */
+    private boolean mayBeDeliverSubject(Subject subject) {
+        return ReplyAuthorizer.isInbox(subject)
+                || router.hasExactInterest(Objects.requireNonNullElse(router.map(subject), subject));
+    }
+
     /** A line that fills the limit of this link would exceed the limit of the next one, and end it. */
     private boolean checkLength(Subject subject, @Nullable Subject replyOrGroup) {
         int bytes = subject.length() + (replyOrGroup == null ? 0 : replyOrGroup.length());
         if (bytes > (long) SUBJECTS_FACTOR * context.limits().controlLineMaxBytes()) {
-            logDropped("maximum control line exceeded; raise max_control_line", subject);
+            logDropped(Limit.LINK_MESSAGE_SIZE, "maximum control line exceeded; raise max_control_line", subject);
             return false;
         }
         return true;
     }
 
-    /** Reports a message or a subscription of the other server that this node ignores. */
+    /** Reports a message of the other server that the permissions forbid. */
     void logDropped(String reason, Subject subject) {
-        if (drops < DROPS_LOGGED_MAX) {
-            drops++;
-            context.gateway()
-                    .clientErrors()
-                    .write(link + " - " + reason + " - Subject " + quoted(subject)
-                            + (drops == DROPS_LOGGED_MAX ? "; further violations of this link are not logged" : ""));
-        }
+        logDropped(Limit.FORBIDDEN_SUBJECT, reason, subject);
+    }
+
+    void logDropped(Limit limit, String reason, Subject subject) {
+        context.gateway().limitCounters().record(limit, "{} - {} - Subject {}", link, reason, quoted(subject));
     }
 
     /** Shortened, for the log or an error. */

@@ -14,6 +14,7 @@ import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -197,6 +198,7 @@ final class LeafPort {
         return context.newInfo()
                 .put("client_id", link.id())
                 .put("auth_required", true)
+                .putIfSet("domain", Objects.requireNonNullElse(context.jetStreamDomain(), ""))
                 .putIfSet("tls_required", tls.isOn())
                 .putIfSet("tls_verify", tls.requiresCertificate())
                 .put("leafnode_urls", List.<String>of())

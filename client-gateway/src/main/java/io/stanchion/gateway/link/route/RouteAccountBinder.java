@@ -13,6 +13,7 @@ import io.stanchion.gateway.link.LinkServingState;
 import io.stanchion.gateway.link.SystemImports;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.gateway.link.wire.MessageFrame;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.util.HashMap;
 import java.util.Map;
@@ -114,10 +115,20 @@ final class RouteAccountBinder {
         Subject account = Objects.requireNonNull(frame.account());
         Subject subject = frame.subject();
         LinkAccountBinding binding = link.binding(account);
-        if (binding != null
-                && permissions.receives(subject)
-                && (!SystemImports.contains(subject) || account.equals(systemAccount))) {
+        if (binding == null || (SystemImports.contains(subject) && !account.equals(systemAccount))) {
+            return;
+        }
+        if (permissions.receives(subject)) {
             binding.deliver(frame);
+        } else {
+            context.gateway()
+                    .limitCounters()
+                    .record(
+                            Limit.FORBIDDEN_SUBJECT,
+                            "{} - dropped a message that cluster.permissions.import forbids; permit it here, or deny its export at the other server account={} subject={}",
+                            link,
+                            account,
+                            subject);
         }
     }
 

@@ -68,6 +68,7 @@ final class OutboundLink extends ClusterLink {
         var unused = link.roundTrip().thenRun(() -> {
             if (!link.isClosed()) {
                 remotes.onLinked(this);
+                context.jetStreamWarnings().onGateway(link);
             }
         });
     }

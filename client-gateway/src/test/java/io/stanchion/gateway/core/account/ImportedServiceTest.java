@@ -21,6 +21,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
@@ -231,6 +232,19 @@ class ImportedServiceTest {
 
         assertThat(reached).hasSize(isPlain ? SubscriptionScope.values().length : 1);
         assertThat(answered.get(0).recipient()).isEqualTo(isPlain ? null : ONLY_RESTRICTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mine, 0", "orders, 1"})
+    void shouldReportAnAnswerThatIsKeptFromAStream(String reply, int reports) {
+        importAll("SHOP", "NEWS", List.of("a.b"));
+        List<Message> asked = listen("NEWS");
+        shop.subscribe(Subject.of(reply), null, SubscriptionScope.STREAM, message -> true);
+
+        shop.publish(request(SUBJECT, Subject.of(reply), RESTRICTED));
+        news.publish(request(asked.get(0).reply(), null));
+
+        assertThat(shop.limitCounters().count(Limit.FORBIDDEN_SUBJECT)).isEqualTo(reports);
     }
 
     @Test

@@ -92,9 +92,20 @@ class ExportFanOutLimiterTest {
         connect("eve", 5_000);
         Client other = connect("ann", MATCHES_MAX);
 
-        floodFor(270);
+        floodFor(1020);
 
         assertThat(connected).containsExactly(small, other);
+    }
+
+    @Test
+    void shouldKeepThousandsOfClientsWithOneSubscriptionEach() {
+        for (int i = 0; i < ExportFanOutLimiter.CONNECTIONS_MAX + 10; i++) {
+            connect("ann", 1);
+        }
+
+        publish(30, 100, 0, 0);
+
+        assertThat(connected).hasSize(ExportFanOutLimiter.CONNECTIONS_MAX);
     }
 
     @Test
@@ -110,7 +121,7 @@ class ExportFanOutLimiterTest {
     void shouldNotTakeTheTurnsOfOthersForTimeToSpare() {
         connect("eve", 30_000);
 
-        publish(15, 10, 30, 0);
+        publish(40, 10, 30, 0);
 
         assertThat(connected).isEmpty();
     }
@@ -120,8 +131,8 @@ class ExportFanOutLimiterTest {
         Client large = connect("ann", 30_000);
 
         for (int i = 0; i < 10; i++) {
-            floodFor(250);
-            pass(1_000);
+            floodFor(1000);
+            pass(2_000);
         }
         publish(1, 2_000, 0, 0);
         floodFor(100);
@@ -133,7 +144,7 @@ class ExportFanOutLimiterTest {
     void shouldNotAddUpTheMessagesOfOneOperation() {
         Client small = connect("ann", MATCHES_MAX);
 
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 400; i++) {
             exporter.execute(() -> {
                 exportMessage();
                 exportMessage();
@@ -149,7 +160,7 @@ class ExportFanOutLimiterTest {
     void shouldNotTakeRepeatedLongOperationsForPausesOfTheProcess() {
         connect("eve", 1_000_000);
 
-        publish(4, 300, 0, 0);
+        publish(11, 300, 0, 0);
 
         assertThat(connected).isEmpty();
     }
@@ -157,7 +168,7 @@ class ExportFanOutLimiterTest {
     @Test
     void shouldAlsoProtectTheMessagesOfTheClusterItself() throws InterruptedException {
         connect("eve", 30_000);
-        int messages = 30;
+        int messages = 110;
         CountDownLatch published = new CountDownLatch(messages);
         FanOutQueue queue = new FanOutQueue(
                 message -> {

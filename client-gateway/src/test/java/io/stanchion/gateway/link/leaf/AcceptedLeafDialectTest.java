@@ -4,8 +4,10 @@ import static io.stanchion.gateway.link.leaf.LeafNetwork.hubConfig;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.rules;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.user;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.users;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Subscription;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.ChannelPermissions;
 import io.stanchion.gateway.core.FixedStreamingGuard;
@@ -21,12 +23,14 @@ import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.RouterLink;
+import io.stanchion.gateway.link.JetStreamWarnings;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.SourceNames;
+import io.stanchion.testkit.AuditLines;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -238,7 +242,7 @@ class AcceptedLeafDialectTest {
     @Test
     void shouldNotLetAJetStreamDeliveryShowAForbiddenSubject() throws Exception {
         startHub(new Permissions(rules("orders.>, _INBOX.>"), SubjectRules.ALL, 0, 0));
-        List<String> received = hub.subscribe("_INBOX.>");
+        List<String> received = hub.subscribe("orders.>");
         ScriptedPeer spoke = link();
         String ack = "$JS.ACK.s.c.1.2.3.4.5@";
         String prefix = "_GR_.aaaaaa.bbbbbb.";
@@ -249,12 +253,35 @@ class AcceptedLeafDialectTest {
                 prefix + prefix + ack + "admin",
                 ack + "orders.a@admin",
                 "$JS.ACK.a@admin")) {
-            spoke.say("LMSG _INBOX.forged " + reply + " 0", "");
+            spoke.say("LMSG orders.forged " + reply + " 0", "");
         }
-        spoke.say("LMSG _INBOX.genuine " + ack + "orders.new 0", "");
+        spoke.say("LMSG orders.genuine " + ack + "orders.new 0", "");
         spoke.sync();
 
-        assertThat(received).containsExactly("_INBOX.genuine");
+        assertThat(received).containsExactly("orders.genuine");
+        assertThat(hub.router().limitCounters().count(Limit.FORBIDDEN_SUBJECT)).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "$JS.S.a, $JS.S.a",
+        "push, push",
+        "_INBOX.a.*, _INBOX.a.1",
+        "_R_.a.*, _R_.a.1",
+        "own.R4ZQ1N8XK2M7B5C9D3F6GH.*, own.R4ZQ1N8XK2M7B5C9D3F6GH.1"
+    })
+    void shouldShowAForbiddenStoredSubjectToItsConsumerButNotToASubscriberOfThatSubject(
+            String pattern, String deliverSubject) throws Exception {
+        startHub(new Permissions(rules(">, !orders.>"), SubjectRules.ALL, 0, 0));
+        TestClient client = network.client(hub.clientPort(), "ann");
+        Subscription consumer = client.nats().subscribe(pattern);
+        Subscription all = client.nats().subscribe(">");
+        client.nats().flush(TIMEOUT);
+
+        link().say("LMSG " + deliverSubject + " $JS.ACK.s.c.1.2.3.4.5@orders.paid 0", "");
+
+        assertThat(consumer.nextMessage(TIMEOUT).getSubject()).isEqualTo("orders.paid");
+        assertThat(all.nextMessage(TIMEOUT).getSubject()).isEqualTo(deliverSubject);
     }
 
     @Test
@@ -347,7 +374,7 @@ class AcceptedLeafDialectTest {
     }
 
     @Test
-    void shouldAnnounceToARestrictedSpokeOnlyPermittedSubjectsAndInboxesThatCanBeDeliverSubjects() throws Exception {
+    void shouldAnnounceToARestrictedSpokeOnlyPermittedSubjectsAndNoWildcardThatWouldKeepPullsAlive() throws Exception {
         startHub(new Permissions(rules("orders.*, _INBOX.>, _STAN.>"), SubjectRules.ALL, 0, 0));
         Stream.of("_INBOX.a.b", "_INBOX.c.*", "_STAN.acks.d", "prices", "orders.new", "*.old")
                 .forEach(hub::subscribe);
@@ -355,7 +382,7 @@ class AcceptedLeafDialectTest {
         assertThat(link().sync())
                 .filteredOn(line -> !line.contains("$LDS."))
                 .containsExactlyInAnyOrder(
-                        "LS+ _INBOX.>", "LS+ _STAN.acks.>", "LS+ _INBOX.a.b", "LS+ orders.new", "LS+ *.old");
+                        "LS+ _INBOX.c.*", "LS+ _STAN.acks.>", "LS+ _INBOX.a.b", "LS+ orders.new", "LS+ *.old");
     }
 
     @Test
@@ -366,7 +393,30 @@ class AcceptedLeafDialectTest {
                 .onInterest(Subject.of("_INBOX.far"), null, "", 1);
         hub.subscribe("_INBOX.near");
 
-        assertThat(link().sync()).contains("LS+ _INBOX.near").doesNotContain("LS+ _INBOX.far");
+        try (AuditLines warnings = new AuditLines(JetStreamWarnings.class)) {
+            assertThat(link("edge", ",'jetstream':true").sync())
+                    .contains("LS+ _INBOX.near")
+                    .doesNotContain("LS+ _INBOX.far");
+            assertThat(warnings.lines()).anyMatch(line -> line.contains("streaming.serve_links"));
+        }
+    }
+
+    @Test
+    void shouldAnnounceAllInboxesOnlyWhileOneIsHidden() throws Exception {
+        startHub(new Permissions(rules("_INBOX.>"), SubjectRules.ALL, 0, 0));
+        serveStreaming();
+        hub.subscribe("_INBOX.near.*");
+        ScriptedPeer spoke = link();
+        ScriptedPeer other = link("other", "");
+        assertThat(spoke.sync()).contains("LS+ _INBOX.near.*").doesNotContain("LS+ _INBOX.>");
+
+        other.say("LS+ _INBOX.a", "LS+ _INBOX.b.*", "LS+ _INBOX.>", "LS- _INBOX.>", "LS- _INBOX.a");
+        assertThat(other.sync()).doesNotContain("LS+ _INBOX.>");
+        assertThat(spoke.sync()).containsExactly("LS+ _INBOX.>");
+        assertThat(link("late", "").sync()).containsOnlyOnce("LS+ _INBOX.>");
+
+        other.close();
+        assertThat(spoke.readLine()).isEqualTo("LS- _INBOX.>");
     }
 
     @Test

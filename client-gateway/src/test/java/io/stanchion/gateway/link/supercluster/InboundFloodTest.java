@@ -51,18 +51,18 @@ class InboundFloodTest {
                         failure);
     };
 
-    private int messages = 2000;
+    private int messages = 3000;
     private int deliveryMicros = 1000;
 
     @ParameterizedTest
     @EnumSource(Version.class)
-    void shouldDropTheFloodBeforeAnotherAccountHasWaitedForASecond(Version version) throws Exception {
+    void shouldDropTheFloodBeforeAnotherAccountHasWaitedForTwoSeconds(Version version) throws Exception {
         ReferenceServer far = startFar(version);
         TestNode near = named("near").dialling("far", farPort).start(resources);
 
         floodAheadOfAnotherAccount(far.port(), near);
 
-        assertThat(delivered).hasValueBetween(1, 1000);
+        assertThat(delivered).hasValueBetween(1, 2000);
         assertThat(near.links().stream()
                         .mapToLong(link -> link.traffic().inDropped())
                         .sum())
@@ -75,11 +75,12 @@ class InboundFloodTest {
     void shouldDropTheFloodBeforeAnotherAccountHasSentItsFirstMessage() throws Exception {
         ReferenceServer far = startFar(Version.LATEST);
         TestNode near = named("near").dialling("far", farPort).start(resources);
-        resources.connect(near.clientPort(), "B");
-
+        Connection silent = resources.connect(near.clientPort(), "B");
+        silent.subscribe("news");
+        silent.flush(TIMEOUT);
         Traffic.sync(flood(far.port(), near), resources.connect(near.clientPort(), "A"));
 
-        assertThat(delivered).hasValueBetween(1, 1000);
+        assertThat(delivered).hasValueBetween(1, 2000);
     }
 
     @ParameterizedTest
@@ -95,13 +96,14 @@ class InboundFloodTest {
 
         List<String> sent = Traffic.publish(from, "news", to);
         assertThat(Traffic.take(news)).isEqualTo(sent);
-        assertThat(delivered).hasValueBetween(1, 1000);
+        assertThat(delivered).hasValueBetween(1, 2000);
     }
 
     @Test
-    void shouldDropNothingIfTheNodeHasNoOtherAccount() throws Exception {
+    void shouldDropNothingIfNobodyListensInTheOtherAccounts() throws Exception {
         ReferenceServer far = startFar(Version.LATEST);
         TestNode near = named("near").dialling("far", farPort).start(resources);
+        resources.connect(near.clientPort(), "B");
 
         Traffic.sync(flood(far.port(), near), resources.connect(near.clientPort(), "A"));
 
@@ -111,7 +113,7 @@ class InboundFloodTest {
     @Test
     void shouldDropTheFloodOfAnotherStanchionClusterIfOneWindowTakesTooLong() throws Exception {
         messages = 350;
-        deliveryMicros = 4000;
+        deliveryMicros = 8000;
         TestNode far = named("far").start(resources);
         TestNode near = named("near").dialling("far", far.port()).start(resources);
 

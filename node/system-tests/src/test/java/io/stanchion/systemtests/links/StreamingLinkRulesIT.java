@@ -14,6 +14,7 @@ import io.nats.streaming.StreamingConnection;
 import io.nats.streaming.SubscriptionOptions;
 import io.stanchion.proto.StanErrors;
 import io.stanchion.systemtests.fixture.LinkedCluster;
+import io.stanchion.systemtests.fixture.RawNatsClient;
 import io.stanchion.systemtests.fixture.RawSession;
 import io.stanchion.systemtests.fixture.RawStanClient;
 import io.stanchion.systemtests.fixture.RawSubscription;
@@ -36,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,6 +91,43 @@ class StreamingLinkRulesIT {
             assertThat(linked.reference().page("/leafz?subs=1"))
                     .contains("_STAN.pub.")
                     .doesNotContain(secrets.inbox());
+        }
+    }
+
+    @Test
+    void shouldLetALeafThatKnowsTheInboxesOfOthersForgeNoDeliveryResponseOrAck() throws Exception {
+        int port = LoopbackPorts.free(1);
+        String node = """
+                authorization { timeout: 30, users: [
+                  { user: admin, password: pw }
+                  { user: edge, password: pw, permissions { publish: ["_INBOX.>", "_STAN.>", marker] } }
+                ] }
+                no_auth_user: admin
+                leafnodes { %s }
+                """.formatted(listen(port));
+        String server = "leafnodes { remotes: [{ url: \"nats://edge:pw@127.0.0.1:%d\" }] }".formatted(port);
+        try (LinkedCluster linked =
+                        LinkedCluster.start(LinkKind.HUB, Version.LATEST, server, index -> node, 1, List.of());
+                RawStanClient near =
+                        client(linked, linked.cluster().awaitLeader().clientPort());
+                RawStanClient far = client(linked, linked.reference().port())) {
+            RawSession other = open(near, "other");
+            RawSubscription secrets = other.subscribe("secret", options -> options.setMaxInFlight(1));
+            other.publish("secret", "first", "second");
+            secrets.awaitNew("first");
+            var markers = near.nats().subscribe("marker");
+            var pingResponses = near.nats().subscribe("_INBOX.pings");
+            await().untilAsserted(() ->
+                    assertThat(linked.reference().page("/leafz?subs=1")).contains(secrets.inbox(), "_INBOX.pings"));
+
+            far.ack(secrets.ackInbox(), "secret", 1);
+            for (String subject : List.of(secrets.inbox(), "_INBOX.pings", "marker")) {
+                far.nats().publish(subject, null, new byte[0]);
+            }
+            RawNatsClient.take(markers, "the marker");
+
+            secrets.expectSilence();
+            assertThat(pingResponses).isEmpty();
         }
     }
 

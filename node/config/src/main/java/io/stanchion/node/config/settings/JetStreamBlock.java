@@ -222,6 +222,11 @@ final class JetStreamBlock {
                 .map(JetStreamAccountLimits::getAccount)
                 .toList();
         if (!isOn(values)) {
+            if (!values.get(DOMAIN).isEmpty()) {
+                errors.warn(
+                        values.locationOf(DOMAIN),
+                        "domain: no effect here: JetStream is off, and this node cannot extend that of another server; use default_js_domain");
+            }
             if (!accounts.isEmpty()) {
                 errors.warn(
                         values.locationOf(AccountSettings.ACCOUNTS),
