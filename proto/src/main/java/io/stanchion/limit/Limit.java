@@ -33,6 +33,7 @@ public enum Limit {
     SEND_QUEUE(Action.DROPS),
     FAN_OUT_QUEUE(Action.DROPS),
     IMPORT_FAN_OUT(Action.CLOSES),
+    IMPORT_MEMORY(Action.DROPS),
     PENDING_REPLIES(Action.DROPS),
     TRACE_EVENTS(Action.DROPS),
     MALFORMED_SUBJECT(Action.DROPS),

@@ -216,6 +216,11 @@ public enum Difference {
             "Lets the subscriptions of an importer slow down the exporter.",
             "Does so for 4096 connections and 512 further subscriptions on each node. [Disconnects clients beyond that](accounts.md), and warns, if they hold up the exporter for a second.",
             "One account must not stall another."),
+    STREAM_SUBJECTS_TIMES_IMPORTS(
+            Area.ACCOUNTS,
+            "Lets the subjects of an account's streams overlap any number of its imports.",
+            "Allows [about 27 000 such pairs](memory.md#memory-for-subscriptions) with a heap of 1 GB, and refuses a stream beyond that. If new imports exceed it, streams miss their messages, and the node warns.",
+            "Each pair is a subscription on every node, so one account could exhaust the heap."),
     IMPORTED_ANSWER_PERMISSIONS(
             Area.ACCOUNTS,
             "Publishes the answer of an imported service on any reply subject.",

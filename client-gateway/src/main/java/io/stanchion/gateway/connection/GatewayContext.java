@@ -95,7 +95,7 @@ public final class GatewayContext {
         this.accounts = accounts;
         this.bounds = new Bounds(limits, connectionsMax, tracedBytesMax);
         MemoryPlan plan = accounts.memoryPlan();
-        this.clientMemory = ClientMemoryQuota.forConnectionsAndSubscriptions(plan, accounts::peerInterestBytes);
+        this.clientMemory = accounts.subscriptionMemory();
         this.slots = new ConnectionSlots(connectionsMax, plan.bytes(MemoryPool.CLIENT_LOGINS));
         this.connectionMemory = ClientMemoryQuota.forConnectionsOnly(plan);
         this.allowance = ClientMemoryQuota.forRequestsDuringSaturation(plan);

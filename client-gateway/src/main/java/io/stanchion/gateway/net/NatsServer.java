@@ -157,6 +157,7 @@ public final class NatsServer implements AutoCloseable {
                 .scheduleWithFixedDelay(
                         state::guardMemory, MEMORY_POLL_MILLIS, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
         unused = loops.next().scheduleWithFixedDelay(state.accounts()::removeExpiredReplyPaths, 1, 1, TimeUnit.SECONDS);
+        unused = loops.next().scheduleWithFixedDelay(state.accounts()::retryImports, 1, 1, TimeUnit.SECONDS);
         return server;
     }
 

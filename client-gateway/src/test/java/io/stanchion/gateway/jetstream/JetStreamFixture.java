@@ -90,7 +90,9 @@ final class JetStreamFixture implements LeaderRpcClient {
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         service = new JetStreamService(new JetStreamContext(
                 "A",
-                account == null ? new AccountSubscriptions(router) : account.subscriptions(),
+                account == null
+                        ? new AccountSubscriptions("A", router, new ClientMemoryQuota(0, () -> 0))
+                        : account.subscriptions(),
                 log,
                 this,
                 (bufferKey, acknowledged) -> prefetched.remove(bufferKey + " " + acknowledged)

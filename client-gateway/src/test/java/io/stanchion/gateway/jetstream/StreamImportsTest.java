@@ -2,6 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import static io.stanchion.gateway.jetstream.JetStreamFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
@@ -11,6 +12,7 @@ import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
@@ -19,12 +21,14 @@ import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.limit.Limit;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.StreamRecordCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StreamImportsTest {
     private static final AuthorizedRecipient ANYONE = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
 
-    private final Accounts accounts = new Accounts();
+    private final Accounts accounts = new Accounts(Account.SYSTEM, new MemoryPlan(32 << 20));
     private final Router other = accounts.named("B").router();
     private final JetStreamFixture js = new JetStreamFixture(accounts.named("A"));
 
@@ -268,5 +272,63 @@ class StreamImportsTest {
         }
 
         assertThat(stored()).containsExactly("t.a", "s.in");
+    }
+
+    /** Each overlaps all {@link #wideSubjects}. The account has memory for about 850 such pairs. */
+    private void importMany(int count) {
+        setImports(
+                "A",
+                IntStream.range(0, count)
+                        .mapToObj(i -> importOf(Kind.STREAM, "B", "w.*." + i, "w.*." + i))
+                        .toArray(Import[]::new));
+    }
+
+    private static String[] wideSubjects(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> "w." + prefix + i + ".*").toArray(String[]::new);
+    }
+
+    @Test
+    void shouldRefuseOnlyNewSubjectsThatOverlapTooManyImports() {
+        importMany(30);
+        js.onStream("W", wideSubjects("a", 20));
+
+        js.ask(
+                "$JS.API.STREAM.UPDATE.W",
+                "{'name':'W','subjects':['" + String.join("','", wideSubjects("a", 21)) + "']}");
+        assertThat(js.answers).isEmpty();
+        js.ask(
+                "$JS.API.STREAM.CREATE.X",
+                "{'name':'X','subjects':['" + String.join("','", wideSubjects("b", 20)) + "']}");
+        assertThat(js.answer()).contains("overlap too many imports");
+    }
+
+    @Test
+    void shouldReportImportsThatDoNotFitAndSubscribeWhenMemoryIsFree() {
+        js.onStream("W", wideSubjects("a", 100));
+        importMany(30);
+        js.onStream("X", wideSubjects("b", 2));
+        long poolBytes = accounts.subscriptionMemory().maxBytes();
+        assertThat(accounts.subscriptionMemory().takenBytes()).isBetween(poolBytes / 5, poolBytes / 4);
+        assertThat(accounts.limitCounters().count(Limit.IMPORT_MEMORY)).isPositive();
+
+        js.service.onStreamDeleted("W");
+        accounts.retryImports();
+        other.publish(message("w.b0.29", ROOT));
+        other.publish(message("w.b1.29", ROOT));
+
+        assertThat(stored()).containsExactly("w.b0.29", "w.b1.29");
+        setImports("A");
+        assertThat(accounts.subscriptionMemory().takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldFollowAChangeOfImportsThatTakesSeveralTurns() {
+        List<String> subjects =
+                IntStream.range(0, 250).mapToObj(i -> "w.a." + i).toList();
+        js.onStream("W", subjects.toArray(String[]::new));
+
+        importMany(250);
+
+        await().until(() -> subjects.stream().map(Subject::of).allMatch(other::hasInterest));
     }
 }

@@ -273,7 +273,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
 
     @Override
     public AccountSubscriptions subscriptions() {
-        return new AccountSubscriptions(router);
+        return new AccountSubscriptions("", router, new ClientMemoryQuota(0, () -> 0));
     }
 
     @Override

@@ -62,12 +62,13 @@ public final class Account {
             String name,
             LongConsumer onPeerBytes,
             ClientMemoryQuota evictableMemory,
+            ClientMemoryQuota subscriptionMemory,
             TracingServer tracing,
             LimitCounters limitCounters) {
         this.name = name;
         this.evictableMemory = evictableMemory;
         this.router = new Router(onPeerBytes, newCharge(), System::nanoTime, limitCounters);
-        this.subscriptions = new AccountSubscriptions(router);
+        this.subscriptions = new AccountSubscriptions(name, router, subscriptionMemory);
         this.tracer =
                 new Tracer(name, tracing, router::publishOrQueue, this::newCharge, System::nanoTime, limitCounters);
         this.responderTimer = new ResponderTimer(name, tracer, newCharge(), System::nanoTime);

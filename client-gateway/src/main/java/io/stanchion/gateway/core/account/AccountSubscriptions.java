@@ -6,13 +6,20 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.core.router.SubscriptionHeapCost;
+import io.stanchion.limit.Limit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +27,41 @@ import org.jspecify.annotations.Nullable;
  * from which a matching stream is imported. Only a subscriber that other accounts must never reach uses the {@link Router} directly. Thread-safe.
  */
 public final class AccountSubscriptions {
+    /** Subjects times imports can be millions. So the internal subscriptions of an account get one part in this many of the memory. */
+    private static final int MEMORY_DIVISOR = 4;
+
+    /** After this many pairs of a subscription and an import, a change of the imports continues in the account's own turns. */
+    private static final int PAIRS_PER_TURN = 20_000;
+
+    private static final Subject NO_SID = Subject.of("");
+
     private final Router router;
+    private final ClientMemoryQuota memory;
+    private final ClientMemoryQuota.Owner owner;
+
+    /** What the internal subscriptions take in other accounts. */
+    private final AtomicLong importedBytes = new AtomicLong();
 
     /** The subscriptions without a connection. A connection renews its own, in the time and the memory of its user. */
     private final Set<Subscription> internal = ConcurrentHashMap.newKeySet();
+
+    /** The internal subscriptions that had no memory for an import. */
+    private final Set<Subscription> incomplete = ConcurrentHashMap.newKeySet();
+
+    /** The internal subscriptions that wait for their renewal. Its lock is a leaf, and also guards {@link #isRenewing}. */
+    private final Set<Subscription> outdated = new LinkedHashSet<>();
+
+    private boolean isRenewing;
 
     /** The routers of the accounts that have imported a service of this account, by name. */
     private final Map<String, Router> importers = new ConcurrentHashMap<>();
 
     private volatile List<ImportedStream> streams = List.of();
 
-    public AccountSubscriptions(Router router) {
+    public AccountSubscriptions(String account, Router router, ClientMemoryQuota memory) {
         this.router = router;
+        this.memory = memory;
+        this.owner = ClientMemoryQuota.Owner.of(account, "", 0);
     }
 
     public Router router() {
@@ -58,6 +88,33 @@ public final class AccountSubscriptions {
     public boolean hasRoomInImports(Subject pattern, Subject queueGroup) {
         return streams.stream()
                 .allMatch(stream -> stream.hasRoomFor(queueGroup) || stream.exportedPattern(pattern) == null);
+    }
+
+    /** Whether the account's share of the memory lets a stream with these subjects subscribe to all matching imports. */
+    public boolean hasRoomForStream(List<Subject> subjects) {
+        if (fitsImports(subjects)) {
+            return true;
+        }
+        Set<Subject> added = new HashSet<>(subjects);
+        internal.forEach(present -> added.remove(present.pattern));
+        return fitsImports(added);
+    }
+
+    private boolean fitsImports(Collection<Subject> patterns) {
+        long freeBytes = freeBytes();
+        for (Subject pattern : patterns) {
+            for (Subject exported : importedPatterns(pattern)) {
+                freeBytes -= SubscriptionHeapCost.local(exported, null, NO_SID);
+                if (freeBytes < 0) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private long freeBytes() {
+        return memory.maxBytes() / MEMORY_DIVISOR - importedBytes.get();
     }
 
     /** The patterns that a subscription to this pattern has in other accounts. */
@@ -102,7 +159,44 @@ public final class AccountSubscriptions {
     /** @param changed has the same object as before for an import that has not changed */
     void setStreams(List<ImportedStream> changed) {
         streams = changed;
-        internal.forEach(Subscription::renewImports);
+        renew(internal);
+    }
+
+    /** One subscription shows whether memory has become free. */
+    void retryImports() {
+        incomplete.stream().findAny().ifPresent(first -> {
+            first.renewImports();
+            if (!incomplete.contains(first)) {
+                renew(incomplete);
+            }
+        });
+    }
+
+    private void renew(Set<Subscription> subscriptions) {
+        synchronized (outdated) {
+            outdated.addAll(subscriptions);
+            if (isRenewing) {
+                return;
+            }
+            isRenewing = true;
+        }
+        renewOutdated();
+    }
+
+    private void renewOutdated() {
+        for (int pairs = 0; pairs < PAIRS_PER_TURN; pairs += 1 + streams.size()) {
+            Subscription next;
+            synchronized (outdated) {
+                isRenewing = !outdated.isEmpty();
+                if (!isRenewing) {
+                    return;
+                }
+                next = outdated.iterator().next();
+                outdated.remove(next);
+            }
+            next.renewImports();
+        }
+        router.executeLater(this::renewOutdated);
     }
 
     /** One subscription, with its parts in the exporting accounts. Its lock is taken before those of the routers. */
@@ -128,14 +222,13 @@ public final class AccountSubscriptions {
         /** Follows the current imports of the account. An import that has not changed neither loses nor repeats a message. */
         public synchronized void renewImports() {
             Map<ImportedStream, SubscriptionHandle> before = imported;
+            incomplete.remove(this);
             if (before == null || (before.isEmpty() && streams.isEmpty())) {
                 return;
             }
             Map<ImportedStream, SubscriptionHandle> after = new HashMap<>();
             for (ImportedStream stream : streams) {
-                SubscriptionHandle part = before.containsKey(stream)
-                        ? before.get(stream)
-                        : stream.subscribe(pattern, queueGroup, scope, subscriber);
+                SubscriptionHandle part = before.containsKey(stream) ? before.get(stream) : subscribeTo(stream);
                 if (part != null) {
                     after.put(stream, part);
                 }
@@ -148,10 +241,47 @@ public final class AccountSubscriptions {
             imported = Map.copyOf(after);
         }
 
+        private @Nullable SubscriptionHandle subscribeTo(ImportedStream stream) {
+            if (subscriber.receiver() != null) {
+                return stream.subscribe(pattern, queueGroup, scope, subscriber);
+            }
+            Subject exported = incomplete.contains(this) ? null : stream.exportedPattern(pattern);
+            if (exported == null) {
+                return null;
+            }
+            long bytes = SubscriptionHeapCost.local(exported, queueGroup, NO_SID);
+            if (bytes > freeBytes() || !memory.tryTake(owner, bytes, 0)) {
+                incomplete.add(this);
+                router.limitCounters()
+                        .record(
+                                Limit.IMPORT_MEMORY,
+                                "JetStream misses imported messages for lack of memory; use fewer imports or stream subjects, or raise STANCHION_HEAP account={} subject={}",
+                                owner.account(),
+                                pattern);
+                return null;
+            }
+            importedBytes.addAndGet(bytes);
+            SubscriptionHandle part = stream.subscribe(pattern, queueGroup, scope, subscriber);
+            if (part == null) {
+                release(bytes);
+                return null;
+            }
+            return () -> {
+                part.close();
+                release(bytes);
+            };
+        }
+
+        private void release(long bytes) {
+            importedBytes.addAndGet(-bytes);
+            memory.release(owner, bytes);
+        }
+
         @Override
         public synchronized void close() {
             if (imported != null) {
                 internal.remove(this);
+                incomplete.remove(this);
                 own.close();
                 imported.values().forEach(SubscriptionHandle::close);
                 imported = null;

@@ -35,6 +35,7 @@ public final class Accounts {
 
     private final AtomicLong peerInterestBytes = new AtomicLong();
     private final ClientMemoryQuota evictableMemory;
+    private final ClientMemoryQuota subscriptionMemory;
     private final MemoryPlan memoryPlan;
     private final TracingServer tracing = new TracingServer();
     private final Account global;
@@ -50,6 +51,7 @@ public final class Accounts {
     public Accounts(String system, MemoryPlan memoryPlan) {
         this.memoryPlan = memoryPlan;
         this.evictableMemory = ClientMemoryQuota.forEvictableEntries(memoryPlan);
+        this.subscriptionMemory = ClientMemoryQuota.forConnectionsAndSubscriptions(memoryPlan, peerInterestBytes::get);
         this.global = named(Account.GLOBAL);
         this.system = named(system);
     }
@@ -57,6 +59,10 @@ public final class Accounts {
     /** The memory of the node, which all accounts share. */
     public MemoryPlan memoryPlan() {
         return memoryPlan;
+    }
+
+    public ClientMemoryQuota subscriptionMemory() {
+        return subscriptionMemory;
     }
 
     public LimitCounters limitCounters() {
@@ -99,7 +105,8 @@ public final class Accounts {
             if (known != null) {
                 return known;
             }
-            Account added = new Account(name, peerInterestBytes::addAndGet, evictableMemory, tracing, limitCounters());
+            Account added = new Account(
+                    name, peerInterestBytes::addAndGet, evictableMemory, subscriptionMemory, tracing, limitCounters());
             terms.values().forEach(added.router()::onNewTerm);
             listeners.forEach(listener -> listener.accept(added));
             byName.put(name, added);
@@ -131,6 +138,11 @@ public final class Accounts {
         } finally {
             adding.unlock();
         }
+    }
+
+    /** Lets streams subscribe to the imports for which they had no memory. To be called periodically. */
+    public void retryImports() {
+        byName.values().forEach(account -> account.subscriptions().retryImports());
     }
 
     /** Called for a new leader. From now on, all current and future accounts drop deliveries of earlier terms. */

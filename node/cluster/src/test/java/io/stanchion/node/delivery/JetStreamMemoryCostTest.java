@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.account.AccountSubscriptions;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
 import io.stanchion.gateway.jetstream.JetStreamService;
@@ -62,7 +63,7 @@ final class JetStreamMemoryCostTest {
             new JetStreamResources(MemoryPlan.ofWholeHeap(), PublishBatchLimits.DEFAULTS);
     private final JetStreamService gateway = new JetStreamService(new JetStreamContext(
             ACCOUNT,
-            new AccountSubscriptions(leader.router),
+            new AccountSubscriptions("", leader.router, new ClientMemoryQuota(0, () -> 0)),
             null,
             (request, onReply) -> {},
             (bufferKey, acknowledged) -> null,
