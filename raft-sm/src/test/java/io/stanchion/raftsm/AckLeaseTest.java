@@ -46,6 +46,20 @@ final class AckLeaseTest extends JetStreamConsumerFixture {
     }
 
     @Test
+    void shouldGiveUpTheReservationOfACrashedLeaderAtAHandover() {
+        create(jobs().clearFilterSubject());
+        fetch(9);
+        commit();
+        failOver();
+        publish("s.b");
+        after(0);
+
+        handOver();
+
+        assertThat(fetch(9)).containsExactly("6 x1");
+    }
+
+    @Test
     void shouldKeepTheDeadlineThroughCrashesAndNotUseUpADeliveryInDoubt() {
         create(jobs().setMaxDeliver(1));
         fetch(2);

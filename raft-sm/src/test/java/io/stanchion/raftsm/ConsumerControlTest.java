@@ -295,4 +295,23 @@ final class ConsumerControlTest extends JetStreamConsumerFixture {
         leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(102)));
         assertThat(leader.info("C").getNumRedelivered()).isEqualTo(48);
     }
+
+    @Test
+    void shouldAnnounceWhatIsAppliedBeforeTheNextTermHasBegun() {
+        create(explicit());
+        leader.advisories.clear();
+        log.term++;
+
+        leader.apply(StreamLog.put("early", explicit()));
+        leader.apply(StreamLog.pause("early", log.nowNanos + 1));
+        leader.apply(StreamLog.pause("early", 0));
+        leader.apply(StreamLog.delete("early"));
+
+        assertThat(advisories())
+                .containsExactly(
+                        Advisory.Kind.CONSUMER_CREATED,
+                        Advisory.Kind.CONSUMER_PAUSED,
+                        Advisory.Kind.CONSUMER_RESUMED,
+                        Advisory.Kind.CONSUMER_DELETED);
+    }
 }

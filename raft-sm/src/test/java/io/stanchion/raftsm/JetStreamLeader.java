@@ -40,6 +40,7 @@ import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.ConsumerScan;
+import io.stanchion.raftsm.model.ReplicaEvent;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.store.CorruptMessageException;
 import java.nio.charset.StandardCharsets;
@@ -198,6 +199,11 @@ public final class JetStreamLeader implements JetStreamSink {
 
     public ReplyProto follow(StreamLog.Applied applied) {
         effects.add(applied.effects());
+        for (ReplicaEvent event : log.state().streams().drainEvents()) {
+            if (event instanceof ReplicaEvent.AdvisoryDue due) {
+                advisories.add(due.advisory());
+            }
+        }
         return applied.reply();
     }
 

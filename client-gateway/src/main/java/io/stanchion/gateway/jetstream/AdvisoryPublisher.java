@@ -174,6 +174,10 @@ final class AdvisoryPublisher {
         }
     }
 
+    boolean isIdle() {
+        return queued.isEmpty();
+    }
+
     boolean hasAuditInterest() {
         return context.router().hasInterest(AUDIT);
     }

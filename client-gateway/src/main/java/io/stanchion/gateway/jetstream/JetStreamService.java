@@ -161,9 +161,9 @@ public final class JetStreamService implements AutoCloseable {
         return api.counters().errors();
     }
 
-    /** Whether no response is waiting for a reconnecting client, and no query for its turn in a burst. */
+    /** Whether no response is waiting for a reconnecting client, and no query or advisory for its turn. */
     public boolean hasAnsweredAll() {
-        return !pacer.hasBurst() && responses.areSent();
+        return !pacer.hasBurst() && responses.areSent() && advisories.isIdle();
     }
 
     /** Stops accepting requests and messages. Those that are under way are still answered. */

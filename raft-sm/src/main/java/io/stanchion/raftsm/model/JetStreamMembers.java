@@ -5,6 +5,7 @@ import io.stanchion.proto.StreamSources;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.SubjectFilterIndex;
 import io.stanchion.proto.command.Refusal;
+import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
@@ -113,12 +114,37 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     private void add(long id, JetStreamMemberRecord.Builder record, EffectCollector out) {
+        JetStreamMember created = addWithoutAdvisory(id, record, out);
+        advise(Advisory.Kind.CONSUMER_CREATED, created);
+        if (isPaused(created, out)) {
+            advise(Advisory.Kind.CONSUMER_PAUSED, created);
+        }
+    }
+
+    private static boolean isPaused(JetStreamMember member, EffectCollector out) {
+        return out.timeNanos() < member.config().getPauseUntilNanos();
+    }
+
+    private void advise(Advisory.Kind kind, JetStreamMember member) {
+        if (!stream.load().getStaged()) {
+            Advisory advisory = Advisory.newBuilder()
+                    .setKind(kind)
+                    .setStream(stream.config().getName())
+                    .setConsumer(member.name())
+                    .setPauseUntilNanos(member.config().getPauseUntilNanos())
+                    .build();
+            state.streams().addEvent(new ReplicaEvent.AdvisoryDue(stream.account(), advisory));
+        }
+    }
+
+    private JetStreamMember addWithoutAdvisory(long id, JetStreamMemberRecord.Builder record, EffectCollector out) {
         record.setStaleAcksUntil(state.deletedConsumers().staleAcksUntil(stream, record.getName()));
         JetStreamMember created = restore(id, record.build(), List.of());
         created.changed();
         if (out.isDelivering()) {
             out.add(created.toEffect(true));
         }
+        return created;
     }
 
     /** Adds a member to a durable of NATS Streaming. */
@@ -175,6 +201,8 @@ public final class JetStreamMembers implements StreamConsumers {
             }
         }
         successor.changed();
+        advise(Advisory.Kind.CONSUMER_DELETED, former);
+        advise(Advisory.Kind.CONSUMER_CREATED, successor);
         if (out.isDelivering()) {
             out.add(successor.toEffect(false));
         }
@@ -240,8 +268,12 @@ public final class JetStreamMembers implements StreamConsumers {
 
     public void update(JetStreamMember member, JetStreamMemberRecord wanted, EffectCollector out) {
         removeFilter(member);
+        long pauseUntilNanos = member.config().getPauseUntilNanos();
         boolean isFilterChanged = member.configure(wanted);
         addFilter(member);
+        if (member.config().getPauseUntilNanos() != pauseUntilNanos) {
+            advise(isPaused(member, out) ? Advisory.Kind.CONSUMER_PAUSED : Advisory.Kind.CONSUMER_RESUMED, member);
+        }
         if (out.isDelivering()) {
             out.add(member.toEffect(false));
         }
@@ -307,7 +339,7 @@ public final class JetStreamMembers implements StreamConsumers {
         boolean keepsAll = keepsOnlyFromFloor(former) && sequence <= former.firstUnacknowledged();
         expectStaleAcks(former);
         remove(former);
-        add(id, record, out);
+        addWithoutAdvisory(id, record, out);
         if (!keepsAll) {
             releaseAll(out);
         }
@@ -330,6 +362,7 @@ public final class JetStreamMembers implements StreamConsumers {
     static void removeForMove(JetStreamMember member, EffectCollector out) {
         of(member.stream()).expectStaleAcks(member);
         of(member.stream()).remove(member);
+        of(member.stream()).advise(Advisory.Kind.CONSUMER_DELETED, member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), true));
         }
@@ -338,6 +371,7 @@ public final class JetStreamMembers implements StreamConsumers {
     private void remove(JetStreamMember member, EffectCollector out) {
         expectStaleAcks(member);
         remove(member);
+        advise(Advisory.Kind.CONSUMER_DELETED, member);
         if (out.isDelivering()) {
             out.add(new Effect.JetStreamMemberLeft(member.id(), false));
         }

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.raftsm.model.row.Digest;
 import java.util.List;
@@ -21,6 +22,9 @@ public sealed interface ReplicaEvent {
 
     /** These streams may have something to copy from their mirror, their sources or their schedules. */
     record CopiesDue(String account, List<Long> streamIds) implements ReplicaEvent {}
+
+    /** A consumer was created, deleted, paused or resumed. An effect would be lost before a term has begun, and after it has ended. */
+    record AdvisoryDue(String account, Advisory advisory) implements ReplicaEvent {}
 
     /** A stream whose configuration has {@code republish} has stored these messages. */
     record MessagesToRepublish(String account, long streamId, StreamConfig config, List<Message> messages)

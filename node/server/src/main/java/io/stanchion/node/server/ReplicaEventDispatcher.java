@@ -33,6 +33,9 @@ final class ReplicaEventDispatcher implements RoleListener {
     /** Null if JetStream is off. It learns of a term before the term begins, so that it can still change the leader's settings. */
     private volatile @Nullable JetStreamNode jetStream;
 
+    /** The term of the entry that is being applied. Owned by the apply thread. */
+    private long entryTerm;
+
     /** Receives leadership changes and the effects that the leader must perform. The threads are those of {@link RoleListener}. */
     interface RoleObserver {
         void onLeaderReady(long term);
@@ -109,7 +112,7 @@ final class ReplicaEventDispatcher implements RoleListener {
 
     @Override
     public void onReplicaEvent(ReplicaEvent replicaEvent) {
-        tellJetStream(node -> node.onReplicaEvent(replicaEvent));
+        tellJetStream(node -> node.onReplicaEvent(replicaEvent, entryTerm));
         dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
     }
 
@@ -127,6 +130,7 @@ final class ReplicaEventDispatcher implements RoleListener {
 
     @Override
     public void onCommitted(LogPosition entry) {
+        entryTerm = entry.term();
         marks.commit(entry);
         refused.beforeApply(entry.index());
     }

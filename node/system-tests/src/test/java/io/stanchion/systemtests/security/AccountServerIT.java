@@ -11,6 +11,7 @@ import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.node.config.AccountServerConfig;
 import io.stanchion.systemtests.fixture.RawNatsClient;
 import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
@@ -124,6 +125,30 @@ class AccountServerIT {
                     assertThat(spoke.log()).doesNotContain("Authorization Violation");
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldFetchAnAccountWithJetStreamThatItHasMissedWithoutALogin() throws Exception {
+        TestOperator orders = new TestOperator();
+        try (TestAccountServer server = new TestAccountServer();
+                TestCluster cluster = TestCluster.startWith(
+                        TestCluster.LONG_LOGIN_TIMEOUT
+                                + "jetstream {}\noperator: %s\nresolver: URL(%s)\n"
+                                        .formatted(orders.operatorJwt(""), server.url()),
+                        3)) {
+            server.put(
+                    orders.accountId(),
+                    orders.accountJwt(1, ",\"limits\":{\"conn\":-1,\"subs\":-1,\"payload\":-1,\"disk_storage\":-1}"));
+            TestNode absent = cluster.awaitFollower();
+            absent.stopAbruptly();
+            try (RawNatsClient client = logIn(cluster, cluster.nodes().indexOf(cluster.awaitLeader()), orders)) {
+                client.roundTrip();
+            }
+
+            cluster.restart(absent);
+
+            await().until(() -> Files.exists(absent.data().resolve("accounts/" + orders.accountId() + ".jwt")));
         }
     }
 

@@ -7,7 +7,7 @@ import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import java.util.List;
 
-/** Reports the events of one consumer. */
+/** Reports the events of one consumer that the leader decides. Apply reports the others. */
 final class ConsumerAdvisories {
     /** One step may affect any number of messages, and must not take long. */
     private static final int DELETED_MESSAGES_MAX = 256;
@@ -25,14 +25,8 @@ final class ConsumerAdvisories {
                 .build();
     }
 
-    void publish(Advisory.Kind kind) {
-        sink.publish(account, common.toBuilder().setKind(kind).build());
-    }
-
-    void onPauseChanged(long untilNanos, long nowNanos) {
-        publish(common.toBuilder()
-                .setKind(nowNanos < untilNanos ? Advisory.Kind.CONSUMER_PAUSED : Advisory.Kind.CONSUMER_RESUMED)
-                .setPauseUntilNanos(untilNanos));
+    void onPauseEnded(long untilNanos) {
+        publish(common.toBuilder().setKind(Advisory.Kind.CONSUMER_RESUMED).setPauseUntilNanos(untilNanos));
     }
 
     void onPinned(String group, String pinId) {

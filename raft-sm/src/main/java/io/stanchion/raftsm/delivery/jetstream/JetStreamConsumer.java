@@ -2,7 +2,6 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
-import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerActivity;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -151,18 +150,6 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     // The log
 
-    void announceCreation() {
-        advisories.publish(Advisory.Kind.CONSUMER_CREATED);
-        if (isPaused) {
-            onPauseChanged(activeNanos);
-        }
-    }
-
-    private void onPauseChanged(long nowNanos) {
-        isPaused = nowNanos < state.config().getPauseUntilNanos();
-        advisories.onPauseChanged(state.config().getPauseUntilNanos(), nowNanos);
-    }
-
     /** This consumer is the result of a reset. The waiting pulls go on. */
     void replace(JetStreamConsumer former) {
         if (receivers instanceof WaitingPulls pulls && former.receivers instanceof WaitingPulls waiting) {
@@ -210,7 +197,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         configurePulls();
         if (config.getPauseUntilNanos() != former.getPauseUntilNanos()) {
-            onPauseChanged(logNanos.getAsLong());
+            isPaused = logNanos.getAsLong() < config.getPauseUntilNanos();
         }
         if (isFilterChanged) {
             cursor.setFilter(SubjectFilter.of(JetStreamMemberState.filtersOf(config)));
@@ -455,7 +442,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             order.update(nowNanos);
             order.onHandOver();
         }
-        if (sequences.available() > 0 && !prefetch.isActive()) {
+        // Negative while the log still has the reservation of a leader that has crashed.
+        if (sequences.available() != 0 && !prefetch.isActive()) {
             member.markChanged();
         }
     }
@@ -605,7 +593,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         redeliveries.expire(now);
         deadLetters.onTimer(now);
         if (isPaused && now >= state.config().getPauseUntilNanos()) {
-            onPauseChanged(now);
+            isPaused = false;
+            advisories.onPauseEnded(state.config().getPauseUntilNanos());
         }
         if (now >= receivers.nextTimer()) {
             boolean isIdle = receivers instanceof PushBinding push && now >= push.nextHeartbeat();

@@ -3,7 +3,6 @@ package io.stanchion.raftsm.delivery.jetstream;
 import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerInfo;
 import io.stanchion.proto.jetstream.ConsumerQuery;
 import io.stanchion.proto.jetstream.ConsumerReply;
@@ -171,8 +170,6 @@ public final class JetStreamConsumers {
             byId.remove(former.state().id());
             unlisted.remove(former.state().id());
             added.replace(former);
-        } else if (isCreated) {
-            added.announceCreation();
         }
         start(added);
     }
@@ -184,7 +181,6 @@ public final class JetStreamConsumers {
         register(consumer.channelId(), state);
         JetStreamConsumer successor = newConsumer(consumer, state, false);
         byId.put(state.id(), successor);
-        new ConsumerAdvisories(sink, state).publish(Advisory.Kind.CONSUMER_CREATED);
         successor.start(Long.MAX_VALUE, begunNanos, Map.of()); // no delivery was lost
         if (settled.ranges() > 0) {
             successor.acknowledge(settled, List.of());
@@ -241,7 +237,6 @@ public final class JetStreamConsumers {
         DeferredConsumers.Deferred waiting = deferred.remove(member);
         if (waiting != null) {
             unregister(waiting.consumer().channelId(), waiting.member());
-            new ConsumerAdvisories(sink, waiting.member()).publish(Advisory.Kind.CONSUMER_DELETED);
             return;
         }
         JetStreamConsumer gone = byId.remove(member);
@@ -253,7 +248,6 @@ public final class JetStreamConsumers {
             gone.endRequests();
         }
         gone.close();
-        new ConsumerAdvisories(sink, gone.state()).publish(Advisory.Kind.CONSUMER_DELETED);
     }
 
     /** Does nothing for a durable of NATS Streaming, whose member has another ID. */

@@ -59,6 +59,20 @@ final class ConfiguredJetStream {
         jwts = changed;
     }
 
+    /**
+     * An account server is asked at a login. But a stream must also store what it imports at a node to which no client of its own account has
+     * logged in, such as a new node.
+     */
+    void fetchMissingAccounts(JetStreamSettings ofLeader, @Nullable JwtVerifier verifier) {
+        if (verifier instanceof JwtAuthenticator authenticator) {
+            for (JetStreamAccountLimits limits : ofLeader.getAccountsList()) {
+                if (authenticator.accounts().find(limits.getAccount()) == null) {
+                    var unused = authenticator.tryFetchAccount(limits.getAccount(), "");
+                }
+            }
+        }
+    }
+
     JetStreamConfig.StepDown stepDown() {
         return stepDown;
     }

@@ -38,6 +38,7 @@ public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
     private static final long POLL_MILLIS = 50;
     private static final long MQTT_POLL_MILLIS = 2_000;
+    private static final long FETCH_RETRY_MILLIS = 5_000;
 
     private final JetStreamParts parts;
     private final ConfiguredJetStream configured;
@@ -54,6 +55,7 @@ public final class JetStreamNode implements AutoCloseable {
     /** Also without a port for MQTT: as the leader, this node releases the sessions of dead nodes. */
     private final MqttService mqtt;
 
+    private final OwnTerm ownTerm = new OwnTerm(System::nanoTime);
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
     /** The replicated settings, with this node's domain. */
@@ -168,6 +170,16 @@ public final class JetStreamNode implements AutoCloseable {
                 MQTT_POLL_MILLIS,
                 MQTT_POLL_MILLIS);
         FailureLoggingTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
+        FailureLoggingTask.schedule(
+                timers,
+                "fetching the accounts of JetStream",
+                this::fetchAccounts,
+                FETCH_RETRY_MILLIS,
+                FETCH_RETRY_MILLIS);
+    }
+
+    private void fetchAccounts() {
+        configured.fetchMissingAccounts(inForce, parts.gateway().authenticator().jwtVerifier());
     }
 
     private void poll() {
@@ -188,6 +200,7 @@ public final class JetStreamNode implements AutoCloseable {
                     "JetStream is not served any more, because it is off on the leader; give all nodes the same settings");
         }
         inForce = settings;
+        fetchAccounts();
         exposure = replicated.jetStream().exposure();
         catalog.serve(settings.getEnabled());
     }
@@ -220,12 +233,14 @@ public final class JetStreamNode implements AutoCloseable {
         server.onLeaderReady(term);
         copier.onLeaderReady();
         republisher.setLeading(true);
+        ownTerm.begin(term);
     }
 
     public void onNotLeader() {
         server.onNotLeader();
         copier.onNotLeader();
         republisher.setLeading(false);
+        ownTerm.end();
     }
 
     /** There may be a new leader, which needs the unanswered requests of this node. */
@@ -234,7 +249,7 @@ public final class JetStreamNode implements AutoCloseable {
     }
 
     /** Called on the apply thread. */
-    public void onReplicaEvent(ReplicaEvent event) {
+    public void onReplicaEvent(ReplicaEvent event, long entryTerm) {
         if (event instanceof ReplicaEvent.StreamChanged changed) {
             catalog.onStream(changed.account(), changed.name(), changed.config());
             copier.onStreamChanged(changed.account(), changed.id());
@@ -243,8 +258,10 @@ public final class JetStreamNode implements AutoCloseable {
             }
         } else if (event instanceof ReplicaEvent.CopiesDue due) {
             copier.onDue(due.account(), due.streamIds());
-        } else if (event instanceof ReplicaEvent.MessagesToRepublish stored) {
+        } else if (event instanceof ReplicaEvent.MessagesToRepublish stored && ownTerm.publishesFor(entryTerm)) {
             republisher.onStored(stored);
+        } else if (event instanceof ReplicaEvent.AdvisoryDue due && ownTerm.publishesFor(entryTerm)) {
+            publish(due.account(), due.advisory());
         } else if (event instanceof ReplicaEvent.Opened) {
             catalog.replaceAll(parts.machine().streams().all());
         }
@@ -255,9 +272,10 @@ public final class JetStreamNode implements AutoCloseable {
         return catalog.services();
     }
 
-    /** Whether no ack or query is waiting for the leader, and no response for a reconnecting client. */
+    /** Whether no ack or query is waiting for the leader, no response for a reconnecting client, and no event for its turn. */
     public boolean hasAnsweredAll() {
         return !resources.hasDelayedAcks()
+                && republisher.isIdle()
                 && mqtt.hasReleasedAll()
                 && calls.hasOnlyPulls()
                 && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);

@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Republishes the messages that are stored while this node leads. Like all plain messages, they arrive at most once: apply never waits for
+ * Republishes the messages that are stored in the {@link OwnTerm}. Like all plain messages, they arrive at most once: apply never waits for
  * them. Thread-safe; those of an account are published in order, on the threads {@code jetstream-republish}.
  */
 final class Republisher implements AutoCloseable {
@@ -55,10 +55,14 @@ final class Republisher implements AutoCloseable {
         isLeading = leads;
     }
 
+    boolean isIdle() {
+        return memory.takenBytes() == 0;
+    }
+
     /** Called on the apply thread. */
     void onStored(MessagesToRepublish stored) {
         JetStreamService service = catalog.services().get(stored.account());
-        if (!isLeading || service == null) {
+        if (service == null) {
             return;
         }
         int bytes = stored.messages().stream()
