@@ -36,7 +36,7 @@ final class AccountSettings {
         }
         account(added.linkedAccount());
         boolean hasEvents = added.producer() == Producer.SYSTEM_EVENT
-                && (site == added.hop().from || added.hop().isGateway());
+                && (site == added.hop().from || added.hop().carriesAllAccounts());
         // Stream imports are not transitive, so the receiver's account imports from the system account itself.
         boolean importsEvents = hasEvents
                 && added.sharing().isStreamImport()
@@ -45,7 +45,7 @@ final class AccountSettings {
             account(added.watchedAccount());
             account(added.originAccount()).imports.add(entry("stream", "SYS", added.produced(), ""));
         }
-        if (site == Site.MAIN || added.hop().isGateway()) {
+        if (site == Site.MAIN || added.hop().carriesAllAccounts()) {
             addSharing(added, importsEvents ? "SYS" : added.originAccount());
             if (added.receiver().isRemote() && added.sharing().crossesAccounts()) {
                 addService(added, api + ".>", ", to: '" + IMPORTED_API + ".>'");

@@ -58,6 +58,9 @@ record Case(Producer producer, Sharing sharing, Hop hop, Receiver receiver) {
 
     /** False if the case repeats another one, or if its path cannot carry its messages on any server. */
     private boolean isMeaningful() {
+        if (hop.isRoute() && !isPlain()) {
+            return false; // a node with routes has no JetStream
+        }
         if (!receiver.isRemote()) {
             boolean leavesByLeaf = hop.isLeaf() && hop.from == Site.MAIN;
             return switch (producer) {
@@ -72,6 +75,23 @@ record Case(Producer producer, Sharing sharing, Hop hop, Receiver receiver) {
             case PREFIXED_IMPORT, SERVICE_IMPORT -> !receiver.isCopy();
             case MAPPING -> false;
         };
+    }
+
+    /**
+     * A server behind a leaf link cannot see the inbox of an imported pull. Both servers then serve the pull of a client that has left, and the turns of
+     * the pulls decide which messages wait for their ack deadline.
+     */
+    boolean canLeave() {
+        return !(receiver == Receiver.REMOTE_PULL
+                && sharing.crossesAccounts()
+                && hop.isLeaf()
+                && hop.from == Site.NEIGHBOUR);
+    }
+
+    /** Whether the case needs no JetStream. */
+    boolean isPlain() {
+        return (producer == Producer.CLIENT || producer == Producer.REQUEST || producer == Producer.SYSTEM_EVENT)
+                && (receiver == Receiver.SUBSCRIBER || receiver == Receiver.QUEUE_GROUP);
     }
 
     /** A consumer's recovery depends on timers. And nats-server is no oracle for a leaf link, see {@link Difference#LEAF_AFTER_RELOAD}. */

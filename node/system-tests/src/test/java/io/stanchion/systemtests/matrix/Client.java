@@ -16,6 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 record Client(RawNatsClient nats) implements AutoCloseable {
     static final String API = "$JS.API";
 
+    /** On a busy machine, a server may answer that it is temporarily unavailable. A missing answer is never retried. */
+    static final int ATTEMPTS = 4;
+
+    private static final int UNAVAILABLE = 10008;
     private static final AtomicLong INBOXES = new AtomicLong();
 
     static String newInbox() {
@@ -31,7 +35,13 @@ record Client(RawNatsClient nats) implements AutoCloseable {
     }
 
     JsonReply request(String subject, String body, String... headers) throws IOException {
-        return request(JetStreamClient.WAIT, subject, body, headers);
+        JsonReply reply = request(JetStreamClient.WAIT, subject, body, headers);
+        for (int attempt = 1;
+                attempt < ATTEMPTS && reply.json().at("/error/err_code").asInt() == UNAVAILABLE;
+                attempt++) {
+            reply = request(JetStreamClient.WAIT, subject, body, headers);
+        }
+        return reply;
     }
 
     private JsonReply request(Duration limit, String subject, String body, String... headers) throws IOException {

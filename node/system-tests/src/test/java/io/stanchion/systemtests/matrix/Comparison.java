@@ -6,9 +6,13 @@ import java.util.stream.Stream;
 
 /** The runs of one case on nats-server and on Stanchion. */
 record Comparison(Run reference, Run ours) {
-    /** Whether nats-server has shown something that Stanchion may still show. */
+    /** Whether one server has shown something that the other may still show. Acks in flight change the state of a consumer. */
     boolean isBehind() {
-        return failure().isEmpty() && findings().anyMatch(finding -> finding.type() == Finding.Type.LOST);
+        return failure().isEmpty()
+                && findings()
+                        .anyMatch(finding -> finding.type() == Finding.Type.LOST
+                                || finding.type() == Finding.Type.EXTRA
+                                || finding.observation().kind().equals("consumer"));
     }
 
     /** One line for each kind of unintended difference, with the labels of its messages. */

@@ -7,7 +7,7 @@ enum Disturbance {
         void apply(Matrix matrix) {
             matrix.changeInterest("leave", Run::leave);
             matrix.produce("away");
-            matrix.step("return", Run::join);
+            matrix.step("return", Run::rejoin);
             matrix.produce("returned");
         }
     },
@@ -18,7 +18,7 @@ enum Disturbance {
             matrix.changeInterest("add a bystander", Run::addBystander);
             matrix.produce("overheard");
             matrix.step("remove the bystander", Run::removeBystander);
-            matrix.step("return", Run::join);
+            matrix.step("return", Run::rejoin);
         }
     },
     RELOAD {
@@ -41,8 +41,19 @@ enum Disturbance {
     LEADER_CHANGE {
         @Override
         void apply(Matrix matrix) {
-            matrix.change(Network::changeLeader);
+            matrix.produceDuring(Network::changeLeader, "handover", each -> true);
             matrix.produce("new-leader");
+        }
+    },
+    /** A message on the link of a dying node is lost with any server, so cases with a link do not produce during the election. */
+    LEADER_KILL {
+        @Override
+        void apply(Matrix matrix) {
+            matrix.killLeaders();
+            matrix.produceDuring(
+                    Network::recover, "election", each -> !each.hop().isLink());
+            matrix.step("recover", Run::recover);
+            matrix.produce("recovered");
         }
     },
     ABSENCE_WITH_LEADER_CHANGE {
@@ -52,7 +63,7 @@ enum Disturbance {
             matrix.produce("away-old-leader");
             matrix.change(Network::changeLeader);
             matrix.produce("away-new-leader");
-            matrix.step("return", Run::join);
+            matrix.step("return", Run::rejoin);
         }
     };
 

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 
 /** Connections in one account of one site, which are polled and closed together. Used by one thread at a time. */
 final class Endpoint {
+    private static final int SERVER_UNAVAILABLE = 3;
+
     private final Network network;
     private final Site site;
     private final int node;
@@ -49,14 +51,19 @@ final class Endpoint {
 
     /** The fields are the client ID, and the topic and the payload of a will. */
     RawMqttClient connectMqtt(int flags, String... fields) throws IOException {
-        RawMqttClient device = new RawMqttClient(network.mqttPort(site, node));
-        closers.add(device::close);
-        device.connect(
-                flags | RawMqttClient.LOGIN,
-                Stream.concat(Stream.of(fields), Stream.of(account, ComparedServer.PASSWORD))
-                        .toArray(String[]::new));
-        assertThat(device.read().id() & 0xff).as("the return code of CONNACK").isZero();
-        return device;
+        for (int attempt = 1; ; attempt++) {
+            RawMqttClient device = new RawMqttClient(network.mqttPort(site, node));
+            closers.add(device::close);
+            device.connect(
+                    flags | RawMqttClient.LOGIN,
+                    Stream.concat(Stream.of(fields), Stream.of(account, ComparedServer.PASSWORD))
+                            .toArray(String[]::new));
+            int code = device.read().id() & 0xff;
+            if (code != SERVER_UNAVAILABLE || attempt == Client.ATTEMPTS) {
+                assertThat(code).as("the return code of CONNACK").isZero();
+                return device;
+            }
+        }
     }
 
     /** The listener runs in {@link #poll}. */

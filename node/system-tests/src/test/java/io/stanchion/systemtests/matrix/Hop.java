@@ -11,7 +11,9 @@ enum Hop {
     FROM_HUB(Site.NEIGHBOUR, Site.MAIN),
     TO_HUB(Site.MAIN, Site.NEIGHBOUR),
     FROM_GATEWAY(Site.NEIGHBOUR, Site.MAIN),
-    TO_GATEWAY(Site.MAIN, Site.NEIGHBOUR);
+    TO_GATEWAY(Site.MAIN, Site.NEIGHBOUR),
+    FROM_ROUTE(Site.NEIGHBOUR, Site.MAIN),
+    TO_ROUTE(Site.MAIN, Site.NEIGHBOUR);
 
     /** The name of a site is also that of its cluster and of its domain. */
     enum Site {
@@ -39,8 +41,16 @@ enum Hop {
         return this == FROM_GATEWAY || this == TO_GATEWAY;
     }
 
+    boolean isRoute() {
+        return this == FROM_ROUTE || this == TO_ROUTE;
+    }
+
+    boolean carriesAllAccounts() {
+        return isGateway() || isRoute();
+    }
+
     boolean isLeaf() {
-        return isLink() && !isGateway();
+        return isLink() && !carriesAllAccounts();
     }
 
     boolean hasSpoke(Site site) {

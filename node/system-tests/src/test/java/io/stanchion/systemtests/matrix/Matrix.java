@@ -11,13 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 
 /**
  * Runs cases on nats-server and on Stanchion in lockstep, so that all cases share each wait, reload and leader change. Used by one test thread.
  *
- * <p>No marker can follow a message over all these paths, so a step ends when the servers have been quiet for some time, and Stanchion has
- * shown all that nats-server has. Only the whole records are compared, so a late message of a stream is no difference.
+ * <p>A step ends when a {@link Marker} has crossed each link, both servers have shown the same, and several round trips through each log have brought
+ * nothing new. All three take longer on a busy machine. Only the whole records are compared, so a late message of a stream is no difference.
  */
 final class Matrix implements AutoCloseable {
     private static final int THREADS = 32;
@@ -43,7 +45,7 @@ final class Matrix implements AutoCloseable {
     }
 
     Matrix(List<Case> cases, List<Layout> layouts) {
-        List<Run> references = addRuns(Layout.REFERENCE, cases);
+        List<Run> references = addRuns(layouts.get(0).isPlain() ? Layout.PLAIN_REFERENCE : Layout.REFERENCE, cases);
         for (Layout layout : layouts) {
             for (Run ours : addRuns(layout, cases.stream().filter(layout::runs).toList())) {
                 comparisons.add(new Comparison(references.get(cases.indexOf(ours.tested)), ours));
@@ -79,6 +81,25 @@ final class Matrix implements AutoCloseable {
         step("produce " + label, run -> run.produce(label));
     }
 
+    /** Starts a change, and produces before it is over. The other cases do not produce. */
+    void produceDuring(ThrowingConsumer<Network> change, String label, Predicate<Case> cases) {
+        inParallel(networks, network -> {
+            CompletableFuture<Void> changed = CompletableFuture.runAsync(() -> change.accept(network), threads);
+            attempt(
+                    runs.stream()
+                            .filter(run -> run.network == network && cases.test(run.tested))
+                            .toList(),
+                    "produce " + label,
+                    run -> run.produce(label));
+            changed.join();
+        });
+        settle(Duration.ZERO, run -> {});
+    }
+
+    void killLeaders() {
+        inParallel(networks, Network::killLeader);
+    }
+
     void step(String name, Step step) {
         attempt(runs, name, step);
         settle(Duration.ZERO, run -> {});
@@ -99,8 +120,10 @@ final class Matrix implements AutoCloseable {
         settle(Duration.ZERO, run -> {});
     }
 
-    /** @param catchUp is repeated for the runs that are behind nats-server */
+    /** @param catchUp is repeated for both runs of a comparison while one is behind */
     private void settle(Duration delay, Step catchUp) {
+        inParallel(networks, Network::awaitMarkers);
+        runs.forEach(run -> run.attempt("send markers", run::sendMarkers));
         long deadline = System.nanoTime() + MESSAGE_TIMEOUT.toNanos();
         AtomicInteger quietRounds = new AtomicInteger();
         await().forever()
@@ -113,10 +136,21 @@ final class Matrix implements AutoCloseable {
                     runs.forEach(run -> run.attempt("receive", run::poll));
                     List<Comparison> behind =
                             awaited.stream().filter(Comparison::isBehind).toList();
-                    attempt(behind.stream().map(Comparison::ours).toList(), "catch up", catchUp);
-                    quietRounds.set(observationCount() == before ? quietRounds.get() + 1 : 0);
+                    attempt(
+                            behind.stream()
+                                    .flatMap(each -> Stream.of(each.reference(), each.ours()))
+                                    .distinct()
+                                    .toList(),
+                            "catch up",
+                            catchUp);
+                    List<Run> unmarked =
+                            runs.stream().filter(Run::awaitsMarkers).toList();
+                    quietRounds.set(unmarked.isEmpty() && observationCount() == before ? quietRounds.get() + 1 : 0);
                     if (System.nanoTime() - deadline > 0) {
                         awaited.removeAll(behind);
+                        attempt(unmarked, "await markers", run -> {
+                            throw new IOException("the link carries no messages");
+                        });
                     }
                     return behind.isEmpty() && quietRounds.get() >= QUIET_ROUNDS;
                 });

@@ -28,26 +28,38 @@ import org.junit.jupiter.api.Timeout;
 class MatrixIT {
     @SeededTest
     void shouldDeliverAndStoreAsNatsServerDoesInOneClusterAndOverLeafLinks(long seed) throws IOException {
-        compare(seed, "leaf", each -> !each.hop().isGateway());
+        compare(seed, "leaf", each -> !each.hop().carriesAllAccounts(), Layout.SINGLE, Layout.CLUSTER, Layout.MIXED);
     }
 
     @SeededTest
     void shouldDeliverAndStoreAsNatsServerDoesOverGateways(long seed) throws IOException {
-        compare(seed, "gateway", each -> each.hop().isGateway());
+        compare(seed, "gateway", each -> each.hop().isGateway(), Layout.SINGLE, Layout.CLUSTER);
     }
 
-    private static void compare(long seed, String name, Predicate<Case> part) throws IOException {
+    @SeededTest
+    void shouldDeliverPlainMessagesOverRoutesToANatsServer(long seed) throws IOException {
+        compare(seed, "plain-route", each -> each.hop().isRoute(), Layout.PLAIN_MIXED);
+    }
+
+    @SeededTest
+    void shouldDeliverPlainMessagesOverGatewaysToANatsServer(long seed) throws IOException {
+        compare(seed, "plain-gateway", each -> each.hop().isGateway() && each.isPlain(), Layout.PLAIN_MIXED);
+    }
+
+    private static void compare(long seed, String name, Predicate<Case> part, Layout... candidates) throws IOException {
         Random random = new Random(seed);
         List<Disturbance> disturbances = new ArrayList<>(List.of(Disturbance.values()));
         Collections.shuffle(disturbances, random);
-        List<Case> cases = System.getProperty("matrix.cases") == null
+        List<Case> cases = System.getProperty("matrix.cases") == null && !candidates[0].isPlain()
                 ? Case.select(random, Integer.getInteger("matrix.further", 80))
                 : matching("matrix.cases", Case.all());
         cases = cases.stream().filter(part).toList();
-        if (cases.isEmpty()) {
+        List<Layout> layouts = Stream.of(candidates)
+                .filter(matching("matrix.layouts", List.of(Layout.values()))::contains)
+                .toList();
+        if (cases.isEmpty() || layouts.isEmpty()) {
             return;
         }
-        List<Layout> layouts = matching("matrix.layouts", List.of(Layout.SINGLE, Layout.CLUSTER, Layout.MIXED));
         try (Matrix matrix = new Matrix(cases, layouts)) {
             List<Comparison> comparisons = matrix.run(matching("matrix.disturbances", disturbances));
             Path directory = Files.createDirectories(Path.of("target", "matrix", name + "-" + seed));

@@ -1,5 +1,6 @@
 package io.stanchion.systemtests.matrix;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.stanchion.systemtests.fixture.ComparedServer;
@@ -9,21 +10,28 @@ import io.stanchion.systemtests.matrix.Hop.Site;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A main server and its neighbour, joined by gateways or by a leaf link for each case. Any thread may connect. */
+/** A main server and its neighbour, joined by gateways, by routes, or by a leaf link for each case. Any thread may connect. */
 final class Network implements AutoCloseable {
     /** Links end at another node than the one that has the receivers. */
-    private static final int LINKED_NODE = 2;
+    static final int LINKED_NODE = 2;
+
+    /** No case has a client at this node. */
+    private static final int KILLED_NODE = 1;
 
     enum Layout {
         REFERENCE(Kind.REFERENCE, Kind.REFERENCE),
         SINGLE(Kind.SINGLE, Kind.SINGLE),
         CLUSTER(Kind.FOLLOWER, Kind.SINGLE),
-        MIXED(Kind.FOLLOWER, Kind.REFERENCE);
+        MIXED(Kind.FOLLOWER, Kind.REFERENCE),
+        /** Without JetStream, which the two servers cannot share over routes or gateways. */
+        PLAIN_MIXED(Kind.FOLLOWER, Kind.REFERENCE),
+        PLAIN_REFERENCE(Kind.REFERENCE, Kind.REFERENCE);
 
         private final Kind main;
         private final Kind neighbour;
@@ -35,6 +43,10 @@ final class Network implements AutoCloseable {
 
         Kind at(Site site) {
             return site == Site.MAIN ? main : neighbour;
+        }
+
+        boolean isPlain() {
+            return this == PLAIN_MIXED || this == PLAIN_REFERENCE;
         }
 
         boolean runs(Case candidate) {
@@ -50,7 +62,7 @@ final class Network implements AutoCloseable {
     private final List<ComparedServer> servers = new ArrayList<>();
     private final List<Client> probes = new ArrayList<>();
 
-    /** Either all cases cross a gateway, or none. */
+    /** Either all cases cross a gateway, or none. The same holds for routes. */
     Network(Layout layout, List<Case> cases) {
         this.layout = layout;
         this.cases = cases;
@@ -64,19 +76,48 @@ final class Network implements AutoCloseable {
             servers.add(ComparedServer.start(
                     layout.at(site),
                     site.name(),
-                    hasDomains() ? "domain: " + site : "",
-                    node -> accounts.text()
-                            + "mqtt { %s, stream_replicas: 1, ack_wait: '1h', js_api_timeout: '1m' }\n"
-                                    .formatted(LinkKind.listen(mqttPort(site, node)))
-                            + (hasGateways ? gateway(site, node) : leafNodes(site, node))));
+                    jetStream(site),
+                    node -> clientSettings(accounts, site, node) + linkSettings(site, node)));
         }
         for (Site site : Site.values()) {
             for (int node = 0; node < nodeCount(site); node++) {
                 Client probe = connect(site, node, AccountSettings.PROBE_ACCOUNT);
                 probes.add(probe);
-                probe.awaitSuccess(Client.API + ".STREAM.CREATE." + site, "{'name':'" + site + "'}");
+                if (!layout.isPlain()) {
+                    probe.awaitSuccess(Client.API + ".STREAM.CREATE." + site, "{'name':'" + site + "'}");
+                }
             }
         }
+    }
+
+    private String jetStream(Site site) {
+        if (layout.isPlain()) {
+            return "enabled: false";
+        }
+        return hasDomains() ? "domain: " + site : "";
+    }
+
+    private String clientSettings(AccountSettings accounts, Site site, int node) {
+        return layout.isPlain()
+                ? accounts.text().replace("jetstream: enabled,", "")
+                : accounts.text()
+                        + "mqtt { %s, stream_replicas: 1, ack_wait: '1h', js_api_timeout: '1m' }\n"
+                                .formatted(LinkKind.listen(mqttPort(site, node)));
+    }
+
+    private String linkSettings(Site site, int node) {
+        if (cases.get(0).hop().isRoute()) {
+            return routes(site, node);
+        }
+        return hasGateways ? gateway(site, node) : leafNodes(site, node);
+    }
+
+    private String routes(Site site, int node) {
+        return "cluster { name: ROUTED, %s, authorization { user: link, password: pw, timeout: 60 }\n%s\n%s\n}\n"
+                .formatted(
+                        listen(site, node),
+                        layout.at(site) == Kind.REFERENCE ? "" : "nats_routes: true",
+                        site == Site.MAIN ? "routes: ['" + url("link", site.other()) + "']" : "");
     }
 
     /** A super-cluster of nats-servers has one JetStream. */
@@ -151,6 +192,9 @@ final class Network implements AutoCloseable {
 
     /** Returns when each node reaches the other site in this account. */
     void awaitLinks(String account) throws IOException {
+        if (layout.isPlain()) {
+            return; // the markers of the probes cross the same links
+        }
         for (Site site : Site.values()) {
             for (int node = 0; node < nodeCount(site); node++) {
                 try (Client client = connect(site, node, account)) {
@@ -160,10 +204,29 @@ final class Network implements AutoCloseable {
         }
     }
 
+    /** Returns when a marker has passed between all nodes that share the account of the probes. */
+    void awaitMarkers() throws IOException {
+        List<Client> joined =
+                cases.get(0).hop().carriesAllAccounts() ? probes : probes.subList(0, nodeCount(Site.MAIN));
+        List<Marker> markers = Marker.between(joined);
+        await("markers between the nodes of " + layout)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    Marker.poll(markers);
+                    return markers.isEmpty();
+                });
+    }
+
     /** Passes through each node and its log, so it takes longer while the servers are busy. */
     void roundTrip() throws IOException {
         for (int i = 0; i < probes.size(); i++) {
-            probes.get(i).awaitSuccess((i < nodeCount(Site.MAIN) ? Site.MAIN : Site.NEIGHBOUR).name(), "");
+            if (layout.isPlain()) {
+                probes.get(i).nats().roundTrip();
+            } else {
+                probes.get(i).awaitSuccess((i < nodeCount(Site.MAIN) ? Site.MAIN : Site.NEIGHBOUR).name(), "");
+            }
         }
     }
 
@@ -175,6 +238,18 @@ final class Network implements AutoCloseable {
 
     void changeLeader() {
         servers.forEach(ComparedServer::changeLeader);
+    }
+
+    void killLeader() {
+        servers.get(0).killLeader();
+    }
+
+    void recover() throws IOException {
+        if (nodeCount(Site.MAIN) > 1) {
+            servers.get(0).recover();
+            probes.set(KILLED_NODE, connect(Site.MAIN, KILLED_NODE, AccountSettings.PROBE_ACCOUNT))
+                    .close();
+        }
     }
 
     @Override

@@ -20,6 +20,11 @@ final class Run {
     private final Endpoint bystander;
     private final List<Observation> observations = new ArrayList<>();
     private final List<Action> inspections = new ArrayList<>();
+
+    /** At both ends of the leaf link of this case. Other links are shared, and the network sends their markers. */
+    private final List<Client> probes = new ArrayList<>();
+
+    private final List<Marker> markers = new ArrayList<>();
     private Producer.Started producer = label -> {};
     private Receiver.Started receiver = new Receiver.Started(() -> {});
     private String failure = "";
@@ -28,7 +33,8 @@ final class Run {
         this.tested = tested;
         this.network = network;
         Hop hop = tested.hop();
-        origin = new Endpoint(network, hop.from, hop == Hop.OTHER_NODE ? 1 : 0, tested.originAccount());
+        origin = new Endpoint(
+                network, hop.from, hop == Hop.OTHER_NODE ? Network.LINKED_NODE : 0, tested.originAccount());
         destination = new Endpoint(network, hop.to, 0, tested.destinationAccount());
         worker = new Endpoint(network, hop.to, 0, tested.destinationAccount());
         bystander = new Endpoint(network, hop.to, 0, tested.destinationAccount());
@@ -62,9 +68,34 @@ final class Run {
         }
     }
 
-    void start() throws IOException {
+    private void awaitLinks() throws IOException {
         if (tested.hop().isLink()) {
             network.awaitLinks(tested.linkedAccount());
+        }
+    }
+
+    /** A pull ends without a status if the node of its link dies. Client libraries then miss heartbeats, and pull again. */
+    void recover() throws IOException {
+        awaitLinks();
+        if (tested.receiver() == Receiver.REMOTE_PULL && tested.hop().isLink()) {
+            join();
+        }
+    }
+
+    void sendMarkers() throws IOException {
+        markers.addAll(Marker.between(probes));
+    }
+
+    boolean awaitsMarkers() {
+        return failure.isEmpty() && !markers.isEmpty();
+    }
+
+    void start() throws IOException {
+        awaitLinks();
+        if (tested.hop().isLeaf()) {
+            for (Hop.Site site : Hop.Site.values()) {
+                probes.add(network.connect(site, 0, tested.linkedAccount()));
+            }
         }
         producer = tested.producer().start(this);
         receiver = tested.receiver().start(this);
@@ -79,8 +110,16 @@ final class Run {
     }
 
     void leave() throws IOException {
-        receiver.leave().run();
-        worker.disconnect();
+        if (tested.canLeave()) {
+            receiver.leave().run();
+            worker.disconnect();
+        }
+    }
+
+    void rejoin() throws IOException {
+        if (tested.canLeave()) {
+            join();
+        }
     }
 
     /** Like {@code nats sub ">"} in the receiver's account. */
@@ -93,6 +132,7 @@ final class Run {
     }
 
     void poll() throws IOException {
+        Marker.poll(markers);
         origin.poll();
         worker.poll();
     }
@@ -150,6 +190,9 @@ final class Run {
     void disconnect() throws IOException {
         for (Endpoint endpoint : List.of(origin, destination, worker, bystander)) {
             endpoint.disconnect();
+        }
+        for (Client probe : probes) {
+            probe.close();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.stanchion.systemtests.matrix;
 
-/** The part of a path that the settings of accounts define. It is on the main server, and in a super-cluster on both sides. */
+/** The part of a path that the settings of accounts define. It is on the main server, and with gateways or routes on both sides. */
 enum Sharing {
     SAME_ACCOUNT,
     STREAM_IMPORT,
