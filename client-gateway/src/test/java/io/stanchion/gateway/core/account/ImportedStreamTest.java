@@ -125,6 +125,6 @@ class ImportedStreamTest {
         }
 
         assertThat(client.isDisconnected).isTrue();
-        assertThat(client.nanos).isBetween(250_000_000L, 300_000_000L);
+        assertThat(client.nanos).isBetween(1_000_000_000L, 1_050_000_000L);
     }
 }
