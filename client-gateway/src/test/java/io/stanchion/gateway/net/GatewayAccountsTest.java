@@ -4,6 +4,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectMapping;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports.Limits;
@@ -11,6 +12,7 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.Import.Responses;
+import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.gateway.security.Password;
 import io.stanchion.gateway.security.User;
@@ -140,12 +142,13 @@ class GatewayAccountsTest {
         RawClient news = login("NEWS");
         say(shop, "SUB a 1\r\n");
         shopImports(Kind.STREAM, "news", "a", Responses.DEFAULT);
-        say(shop, "");
+        Router exporter = server.accounts().named("NEWS").router();
+        await().until(() -> exporter.hasInterest(Subject.of("news")));
         say(news, "PUB news 1\r\n1\r\n");
         assertThat(read(shop, 2)).containsExactly("MSG a 1 1", "1");
 
         server.change("SHOP", AccountLimitsAndImports.NONE);
-        say(shop, "");
+        await().until(() -> !exporter.hasInterest(Subject.of("news")));
         say(news, "PUB news 1\r\n2\r\n");
         say(shop, "");
     }
