@@ -19,6 +19,7 @@ import io.stanchion.gateway.core.trace.TraceAware;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.Login;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,7 @@ final class ImportedStream {
         Subject copy = Subject.of(MqttLinkSubjects.MESSAGES.toString() + exported);
         Subject local = Subject.of(MqttLinkSubjects.MESSAGES.toString() + localSubject(exported));
         return importer.subscriptions().streams().stream()
-                .anyMatch(other -> other.exporter == exporter && copy.equals(other.exportedPattern(local)));
+                .anyMatch(other -> other.exporter == exporter && Objects.equals(copy, other.exportedPattern(local)));
     }
 
     /** Whether a subscriber of an exporter stores a subject in this account, under this local subject. */

@@ -94,7 +94,7 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
                     // The subscriber may also have moved if its connection here is half-open.
                     return forwarded.forward(
                             delivery,
-                            () -> bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient)
+                            () -> (bus instanceof Router router && router.isOnSeveralNodes(inbox, recipient))
                                     ? router.publishOnNode(delivery)
                                     : bus.publish(delivery));
                 } finally {

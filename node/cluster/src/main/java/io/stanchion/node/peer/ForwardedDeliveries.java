@@ -76,7 +76,7 @@ public final class ForwardedDeliveries {
     public boolean forward(Message message, BooleanSupplier delivery) {
         AuthorizedRecipient to = message.recipient();
         Subject reply = message.reply();
-        return to == null || !to.isTrackedBy(nodeId) || reply == null
+        return (to == null || !to.isTrackedBy(nodeId) || reply == null)
                 ? delivery.getAsBoolean()
                 : track(
                         delivery,
@@ -86,7 +86,7 @@ public final class ForwardedDeliveries {
     /** The same for a page. */
     public boolean forward(MessagePage page, BooleanSupplier delivery) {
         AuthorizedRecipient to = page.recipient();
-        return to == null || !to.isTrackedBy(nodeId)
+        return (to == null || !to.isTrackedBy(nodeId))
                 ? delivery.getAsBoolean()
                 : track(delivery, () -> add(to.member(), page));
     }

@@ -24,6 +24,7 @@ import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.ReferenceServer.Version;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -164,7 +165,7 @@ class MqttCopiesIT extends MqttTestBase {
     @Test
     void shouldDropOnlyTheRepeatOfAQos2MessageFromAStream() throws Exception {
         try (Connection worker = nats(first, "a");
-                Socket raw = new Socket("127.0.0.1", first.clientPort())) {
+                Socket raw = new Socket(InetAddress.getLoopbackAddress(), first.clientPort())) {
             worker.jetStreamManagement()
                     .addStream(StreamConfiguration.builder()
                             .name("S")
