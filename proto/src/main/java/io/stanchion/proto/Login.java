@@ -13,6 +13,12 @@ public record Login(String user, boolean isRestricted) {
     /** A client of another account, or one that has yet to log in. It owns nothing. */
     public static final Login FOREIGN = new Login("", true);
 
+    /** The subscribers behind a leaf remote with {@code deny_imports}. Such a link has no user. */
+    public static final Login REMOTE = new Login("(leaf remote)", false);
+
+    /** As a recipient, includes only {@link #REMOTE}. */
+    public static final Login REMOTE_ONLY = new Login(REMOTE.user(), true);
+
     /** Like the constructor, but allocates nothing for a client without a login. */
     public static Login of(String user, boolean isRestricted) {
         return user.isEmpty() && !isRestricted ? ANONYMOUS : new Login(user, isRestricted);

@@ -20,8 +20,8 @@ public enum Difference {
     RESOLVER_CACHE(
             Area.SETTINGS,
             "Evicts JWTs from a resolver of type `cache` at its `limit` and `ttl`, and skips updates of accounts that it does not use.",
-            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes. An account whose deletion it has missed stays until a restart, with a warning.",
-            "Clients can log in while the link is down, and a missed revocation arrives later."),
+            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes. Then removes an account that the linked servers no longer have.",
+            "Clients can log in while the link is down, and a missed revocation or deletion applies when it is back."),
     PROXY_HEADER_CHECKS(
             Area.SETTINGS,
             "Skips up to 64 KB of extensions in a PROXY header. With `handshake_first: true`, its first INFO has the `client_ip`.",
@@ -480,7 +480,7 @@ public enum Difference {
     ACKS_THROUGH_WILDCARD_IMPORT(
             Area.CONSUMERS,
             "Passes the acks of an exporter to the consumers of an account that imports the stream `>`.",
-            "Needs an import that names `$JS`.",
+            "Needs an import that names `$JS`, and warns of the wildcard import.",
             "An ack would also settle a message of the importer's consumer with the same name."),
     REDELIVERY_AFTER_FAILOVER(
             Area.CONSUMERS,
@@ -686,11 +686,16 @@ public enum Difference {
             "Changes no payload, and obeys that flag.",
             "Sparkplug makes the replacement optional, and forbids the flag."),
 
+    HUB_THAT_DIALS(
+            Area.LINKS,
+            "Accepts any set of links with `hub: true`.",
+            "Keeps [one link to each spoke server](leaf-nodes.md#a-hub-that-dials), named after the cluster. As a spoke, refuses a hub without a link to the node that serves the other hubs of the account.",
+            "A second link would duplicate messages, and the messages of such a hub would reach no stream."),
     HUB_AND_GATEWAYS(
             Area.LINKS,
-            "Does not keep a hub and the gateways informed of the subscriptions behind each other. But it passes on a message that it receives for another reason, such as a subscriber of its own.",
-            "Passes no message between a hub and a gateway, and warns at the start. Give the remote to each cluster that needs the hub.",
-            "Delivery would depend on unrelated subscribers, and each server that has one would send another copy."),
+            "Can be a spoke and have gateways. Tells the hub only the subscriptions behind gateways that exist when the link opens, but passes on all messages that it receives.",
+            "With gateways, refuses to start with a remote that lacks `hub: true`, and refuses a hub that dials.",
+            "Forwarding between a hub and a gateway is not implemented, and an application can depend on it."),
     LINK_COMPRESSION(
             Area.LINKS,
             "Compresses leaf links and routes, and has a pool of routes to each server.",
@@ -701,6 +706,11 @@ public enum Difference {
             "Tells a leaf node with permissions every inbox to which it may publish.",
             "Hides [the inboxes behind other links](leaf-nodes.md#permissions) while the account offers NATS Streaming to links, and warns. Replies and pulls arrive, but a push consumer of that leaf node does not start for such an inbox. While an inbox is hidden, a pull there outlives its client, and its messages wait for `ack_wait`.",
             "The leaf node could forge streaming deliveries to those inboxes."),
+    DELIVERY_TO_DENIED_IMPORT(
+            Area.LINKS,
+            "Sends to all subscribers of a deliver subject or reply subject that a hub has named, also if it is in `deny_imports`.",
+            "Sends only over the leaf remotes that deny the subject.",
+            "A hub must not publish to a denied subject through JetStream."),
     LEAF_STORED_SUBJECT(
             Area.LINKS,
             "Shows every receiver the stored subject of a JetStream delivery, also if the leaf link may not publish to that subject.",

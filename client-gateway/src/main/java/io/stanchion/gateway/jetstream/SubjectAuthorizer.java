@@ -100,12 +100,12 @@ final class SubjectAuthorizer {
 
     /**
      * The recipient of the messages that JetStream sends to a subject that this user has named. A link to a hub has deny lists, but no user of
-     * its own. So nobody receives what it has sent to a denied subject.
+     * its own. What it has sent to a denied subject only goes back over such a link.
      */
     static AuthorizedRecipient recipient(Login login, Permissions user, Subject subject) {
         if (user.areAll() || user.publish().permits(subject)) {
             return AuthorizedRecipient.ofJetStream(login, false);
         }
-        return AuthorizedRecipient.ofJetStream(login.isRestricted() ? login : Login.FOREIGN, true);
+        return AuthorizedRecipient.ofJetStream(login.isRestricted() ? login : Login.REMOTE_ONLY, true);
     }
 }

@@ -3,6 +3,7 @@ package io.stanchion.gateway.link;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.HopKind;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,7 @@ public final class LinkServingCoordinator {
 
     private final DuplicateServerDetector rivals;
     private final LostAckRecovery lostAcks;
+    private final ReversedLinkGuard reversedLinks;
     private volatile ToLongFunction<String> epochs = name -> 0;
     private volatile BooleanSupplier mayBeReplaced = () -> false;
 
@@ -45,6 +47,7 @@ public final class LinkServingCoordinator {
         this.timers = timers;
         this.rivals = new DuplicateServerDetector(links, facts);
         this.lostAcks = new LostAckRecovery(links, facts);
+        this.reversedLinks = new ReversedLinkGuard(links, facts, group -> epochOf(group) != 0);
     }
 
     /**
@@ -73,6 +76,7 @@ public final class LinkServingCoordinator {
         timers.schedule(POLL_MILLIS, this::poll);
         rivals.poll();
         lostAcks.poll();
+        reversedLinks.poll();
     }
 
     void onClosed(LinkServingState link) {
@@ -99,7 +103,14 @@ public final class LinkServingCoordinator {
     /** The number of open links in each group to which every node needs links of its own: hubs, routes and other clusters. */
     public Map<LinkGroup, Integer> reach() {
         Map<LinkGroup, Integer> counts = new HashMap<>();
-        outbound.forEach(link -> counts.merge(link.group(), 1, Integer::sum));
+        Set<Map.Entry<LinkGroup, String>> users = new HashSet<>();
+        for (LinkServingState link : outbound) {
+            // A user counts once, so that it cannot draw the service away from other hubs with more links.
+            if (!link.isOfDiallingHub()
+                    || users.add(Map.entry(link.group(), link.link().identity().user()))) {
+                counts.merge(link.group(), 1, Integer::sum);
+            }
+        }
         return counts;
     }
 
@@ -107,7 +118,12 @@ public final class LinkServingCoordinator {
         return epochs.applyAsLong(group.name());
     }
 
-    boolean mayBeReplaced() {
+    public ReversedLinkGuard reversedLinks() {
+        return reversedLinks;
+    }
+
+    /** Whether this node is probably cut off from the others. */
+    public boolean mayBeReplaced() {
         return mayBeReplaced.getAsBoolean();
     }
 

@@ -208,6 +208,10 @@ public final class LinkServingState {
         return (kind == HopKind.LEAF || kind == HopKind.HUB) && !link.isDialled();
     }
 
+    boolean isOfDiallingHub() {
+        return kind == HopKind.HUB && !link.isDialled();
+    }
+
     String serverName() {
         return serverName;
     }

@@ -47,6 +47,10 @@ public final class NodeMetadata {
         RIVAL,
         /** For each link to a hub, a route peer or another cluster that the node serves: the period of that service, and its clients. */
         SERVICE_PERIOD,
+        /** The servers to which the node has dialled a link with {@code hub: true}. */
+        DIALLED_SPOKE,
+        /** The hubs that have dialled the node, in the accounts in which it serves them. */
+        SERVED_HUB,
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }

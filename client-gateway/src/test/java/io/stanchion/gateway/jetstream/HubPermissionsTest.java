@@ -50,7 +50,7 @@ class HubPermissionsTest {
     }
 
     @Test
-    void shouldLetNobodyReceiveDeliveriesOnADeniedSubject() {
+    void shouldLetNoClientReceiveDeliveriesOnADeniedSubject() {
         for (String inbox : List.of("admin.reboot", INBOX)) {
             js.send(hubWithout("admin.>"), "$JS.hub.API.CONSUMER.MSG.NEXT.S.C", inbox, "", "");
         }

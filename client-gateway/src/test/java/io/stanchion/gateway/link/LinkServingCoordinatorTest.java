@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.LinkServingState.State;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
+import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.proto.Login;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -208,6 +210,36 @@ class LinkServingCoordinatorTest {
         assertThat(served).containsExactly("first@0");
         assertThat(leaf.sender.mayBeReplaced()).isFalse();
         assertThat(serving.reach()).isEmpty();
+    }
+
+    @Test
+    void shouldCountTheHubsOfOneUserOnce() throws Exception {
+        connectHub();
+        connectHub();
+
+        assertThat(serving.reach()).containsExactly(Map.entry(LinkGroup.ofDiallingHubs("$G"), 1));
+    }
+
+    @Test
+    void shouldCloseAHubThatStaysWithoutALinkToTheServingNode() throws Exception {
+        Peer hub = connectHub();
+        Peer impostor = connectHub();
+        hub.connection.identify(new LinkIdentity("1", "far", "far", "$G", "ann", false));
+        impostor.connection.identify(new LinkIdentity("1", "far", "far", "$G", "eve", false));
+        NodeMetadata ofServingNode = new NodeMetadata();
+        new ReversedLinkGuard(Set.of(impostor.link), ofServingNode, group -> true).poll();
+        NodeMetadata facts = new NodeMetadata();
+        facts.setPeer("b", ofServingNode.own());
+        ReversedLinkGuard guard = new ReversedLinkGuard(Set.of(hub.link, impostor.link), facts, group -> false);
+
+        for (int i = 0; i < 30; i++) {
+            guard.poll();
+        }
+        assertThat(hub.connection.isClosed()).isFalse();
+        guard.poll();
+
+        assertThat(hub.read("-ERR")).contains("a remote for each node");
+        assertThat(impostor.connection.isClosed()).isFalse();
     }
 
     @Test

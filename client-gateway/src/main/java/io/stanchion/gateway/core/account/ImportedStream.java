@@ -22,9 +22,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Messages of another account that the clients and streams of this account can subscribe to, under local subjects. Thread-safe. */
 final class ImportedStream {
+    private static final Logger log = LoggerFactory.getLogger(ImportedStream.class);
+
     /**
      * The node of the publisher chooses a member of each queue group, and names the group in the message. It cannot disconnect the clients of this
      * node, and forgetting 10 000 groups takes it seconds. So their number has a fixed limit.
@@ -39,6 +43,7 @@ final class ImportedStream {
     private final SubjectMapping back;
     private final Account exportingAccount;
     private final Router exporter;
+    private final AtomicBoolean hasWarnedOfAcks = new AtomicBoolean();
 
     /** The number of subscriptions in each queue group. Guarded by this. */
     private final Map<Subject, Integer> groupSizes = new ShrinkingMap<>();
@@ -72,6 +77,17 @@ final class ImportedStream {
     SubscriptionHandle subscribe(
             Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
         Subject exported = exportedPattern(pattern);
+        if (exported != null
+                && scope.isService()
+                && !namesFirstToken()
+                && JetStreamDelivery.isAckSubject(exported)
+                && !hasWarnedOfAcks.getAndSet(true)) {
+            log.warn(
+                    "account {} takes no JetStream acks through its import of {} from account {}; if clients there acknowledge its messages, export $JS.ACK.> to them as a service",
+                    importer.name(),
+                    definition.mapping().target(),
+                    definition.exporter());
+        }
         if (exported == null
                 || ((scope.isService() || (MqttLinkSubjects.contains(pattern) && !MqttLinkSubjects.contains(exported)))
                         && !namesFirstToken())

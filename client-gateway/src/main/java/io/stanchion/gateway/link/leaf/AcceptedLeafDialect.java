@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcceptedLeafDialect implements LinkDialect {
     private static final String TOO_MANY_LINKS = "maximum account active connections exceeded";
-    private static final String DUPLICATE = "Duplicate Remote LeafNode Connection";
+    static final String DUPLICATE = "Duplicate Remote LeafNode Connection";
 
     private final LinkContext context;
     private final Link link;
@@ -122,7 +122,17 @@ final class AcceptedLeafDialect implements LinkDialect {
         }
     }
 
+    private LinkIdentity identityOf(SpokeConnectOptions hello) {
+        User user = login.user();
+        return new LinkIdentity(hello.serverId(), hello.name(), hello.cluster(), user.account(), user.name(), false);
+    }
+
     private boolean tryAdmit(SpokeConnectOptions hello) {
+        String refusal = hello.isHub() ? context.serving().reversedLinks().refusalOfHub(identityOf(hello)) : "";
+        if (!refusal.isEmpty()) {
+            link.fail(refusal, refusal, CloseReason.PROTOCOL_VIOLATION);
+            return false;
+        }
         String name = hello.name().isEmpty() ? "link " + link.id() : hello.name();
         SpokeRegistry.Key wanted = new SpokeRegistry.Key(
                 login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
@@ -153,10 +163,9 @@ final class AcceptedLeafDialect implements LinkDialect {
     private void establish(SpokeConnectOptions hello) {
         User user = login.user();
         ClientMemoryQuota.Owner owner = ClientMemoryQuota.Owner.of(user.account(), user.name(), link.id());
-        LinkIdentity identity =
-                new LinkIdentity(hello.serverId(), hello.name(), hello.cluster(), user.account(), user.name(), false);
         LeafRole role = new LeafRole(hello.isHub(), hello.requestsIsolation() || port.isolates());
-        if (!link.establish(owner, identity.with(role)) || !link.tryCharge(hello.heapBytes() + login.heapBytes())) {
+        if (!link.establish(owner, identityOf(hello).with(role))
+                || !link.tryCharge(hello.heapBytes() + login.heapBytes())) {
             return;
         }
         Account account = context.accounts().named(user.account());

@@ -121,6 +121,11 @@ final class AcceptedLeafRules implements LeafRules {
     }
 
     @Override
+    public Login subscriberLogin() {
+        return login();
+    }
+
+    @Override
     public Login login() {
         return login;
     }

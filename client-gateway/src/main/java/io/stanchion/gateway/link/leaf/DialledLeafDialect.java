@@ -88,6 +88,8 @@ final class DialledLeafDialect implements LinkDialect {
         String nonce = info.text("nonce");
         if (info.number("client_id") == 0 || !(info.has("leafnode_urls") || info.flag("info_on_connect"))) {
             link.fail("this is not a port for leaf nodes; correct leafnodes.remotes", "", CloseReason.WRONG_PORT);
+        } else if (!remote.role().isSpoke() && hub.leavesToAnotherNode(info.text("server_id"))) {
+            link.close(CloseReason.DUPLICATE_LINK);
         } else if (link.isSecure() || link.isWebSocket()) {
             logIn(nonce);
         } else if (info.flag("tls_required")) {
@@ -120,7 +122,8 @@ final class DialledLeafDialect implements LinkDialect {
                 .put("verbose", false)
                 .put("version", context.newInfo().text("version"))
                 .put("server_id", context.serverId())
-                .put("name", context.serverName())
+                // A spoke keeps one link for each name, also if two nodes dial it at the same time.
+                .put("name", remote.role().isSpoke() ? context.serverName() : context.clusterName())
                 .put("cluster", context.clusterName())
                 .put("headers", true)
                 .putIfSet("jetstream", context.jetStreamDomain() != null)
@@ -214,6 +217,8 @@ final class DialledLeafDialect implements LinkDialect {
             hub.dialler().delayNext(LoopDetector.DELAY_MILLIS);
         } else if (text.contains(SpokeConnectOptions.MINIMUM_VERSION)) {
             hub.dialler().delayNext(MINIMUM_VERSION_DELAY_MILLIS);
+        } else if (text.contains(AcceptedLeafDialect.DUPLICATE)) {
+            hub.onReplaced();
         }
     }
 

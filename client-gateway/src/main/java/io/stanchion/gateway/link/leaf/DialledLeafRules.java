@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,11 @@ final class DialledLeafRules implements LeafRules {
     }
 
     @Override
+    public Login subscriberLogin() {
+        return permissions.publish().deny().isEmpty() ? Login.ANONYMOUS : Login.REMOTE;
+    }
+
+    @Override
     public Login login() {
         return Login.ANONYMOUS;
     }
@@ -83,7 +89,15 @@ final class DialledLeafRules implements LeafRules {
     @Override
     public boolean sends(Message message) {
         Subject subject = RoutedReplyPrefix.strip(message.subject());
-        return exports.permits(subject) && privacy.allows(message, subject);
+        return exports.permits(subject) && (privacy.allows(message, subject) || isForDeniedImport(message, subject));
+    }
+
+    /** As in nats-server, {@code deny_imports} does not limit what JetStream sends to the hub. */
+    private boolean isForDeniedImport(Message message, Subject subject) {
+        AuthorizedRecipient recipient = message.recipient();
+        return recipient != null
+                && recipient.login().equals(Login.REMOTE_ONLY)
+                && permissions.publish().denies(subject, null);
     }
 
     @Override

@@ -31,6 +31,9 @@ final class HubConnector {
     /** The end of one link may be reported after the start of the next. */
     private final AtomicInteger establishedLinks = new AtomicInteger();
 
+    /** Whether another node has had a link to the spoke of this remote. */
+    private volatile boolean isShared;
+
     // Guarded by this.
     private DialSettings dialSettings;
     private @Nullable LinkDialler dialler;
@@ -114,6 +117,19 @@ final class HubConnector {
     /** For its links, which exist only after {@link #dial}. */
     synchronized LinkDialler dialler() {
         return Objects.requireNonNull(dialler);
+    }
+
+    /** For a remote with {@code hub: true}. A node that is cut off does not know the links of the others, and must not replace them. */
+    boolean leavesToAnotherNode(String serverId) {
+        if (context.serving().reversedLinks().isDialledByAnotherNode(remote.account(), serverId)) {
+            isShared = true;
+            return true;
+        }
+        return isShared && context.serving().mayBeReplaced();
+    }
+
+    void onReplaced() {
+        isShared = true;
     }
 
     void onEstablished() {

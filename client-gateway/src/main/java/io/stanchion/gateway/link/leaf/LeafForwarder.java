@@ -65,7 +65,8 @@ final class LeafForwarder implements InterestFilter {
         this.ownDomain = context.jetStreamDomainApi();
         this.sharesJetStream = "".equals(account.defaultJetStreamDomain());
         this.isOfSystem = account.equals(context.accounts().system());
-        this.binding = link.bind(account, role.peer(), role.isSpoke() ? "" : cluster, rules.login(), this::sends);
+        this.binding =
+                link.bind(account, role.peer(), role.isSpoke() ? "" : cluster, rules.subscriberLogin(), this::sends);
         binding.expectMqttCopies(copy -> rules.announces(copy, null));
     }
 

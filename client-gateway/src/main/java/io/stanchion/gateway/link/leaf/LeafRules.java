@@ -12,6 +12,9 @@ interface LeafRules {
     /** The owner of the streaming sessions behind the link. */
     Login login();
 
+    /** Decides which private messages the subscribers behind the link can receive. */
+    Login subscriberLogin();
+
     /** For the streaming service: {@code publish} is what may come in, and {@code subscribe} what may go out. */
     Permissions permissions();
 

@@ -93,6 +93,9 @@ public final class LinkAssigner {
     }
 
     private void poll() {
+        if (raft.canStore()) {
+            leaderSeenNanos = System.nanoTime();
+        }
         report();
         List<OpenLinkCount> reaches = parse(facts.ofAll(NodeMetadata.Topic.LINK_REACH));
         if (!reaches.isEmpty() || !epochs.isEmpty()) {
@@ -119,9 +122,6 @@ public final class LinkAssigner {
     }
 
     private void follow() {
-        if (raft.canStore()) {
-            leaderSeenNanos = System.nanoTime();
-        }
         Map<String, Long> next = ownEpochs();
         if (next.equals(epochs)) {
             return;

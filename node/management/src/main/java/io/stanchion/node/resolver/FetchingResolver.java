@@ -47,6 +47,7 @@ final class FetchingResolver implements AccountResolver {
 
     private final JwtSource server;
     private final boolean isCache;
+    private final String systemKey;
     private final ClaimReplies replies;
     private final FetchedJwts jwts;
     private final ClaimEndpoints endpoints;
@@ -71,6 +72,7 @@ final class FetchingResolver implements AccountResolver {
     FetchingResolver(AccountsConfig config, FetchedJwts jwts, Router system, ClaimReplies replies) throws IOException {
         Duration lookupTimeout = config.resolver().lookupTimeout();
         this.isCache = lookupTimeout != null;
+        this.systemKey = config.system();
         this.replies = replies;
         this.server = lookupTimeout != null
                 ? new ClaimLookupClient(system, config.system(), lookupTimeout)
@@ -284,8 +286,9 @@ final class FetchingResolver implements AccountResolver {
         keys.addAll(jwts.keys());
         for (String key : keys) {
             try {
+                AccountJwt before = jwts.find(key);
                 if (!refreshThread.isShutdown() && !tryFetch(key)) {
-                    onUnknown(key);
+                    onUnknown(key, before);
                 }
             } catch (IOException e) {
                 server.probe();
@@ -294,8 +297,13 @@ final class FetchingResolver implements AccountResolver {
         }
     }
 
-    private void onUnknown(String key) {
-        jwts.onUnknown(key);
+    /** A cache has missed a deletion. It asks once more, because the only server with the account may have been slow. */
+    private void onUnknown(String key, @Nullable AccountJwt before) throws IOException {
+        if (!isCache || before == null || key.equals(systemKey)) {
+            jwts.onUnknown(key);
+        } else if (!tryFetch(key)) {
+            jwts.remove(key, before.head().issuedAt());
+        }
         if (configured.contains(key) && jwts.find(key) == null) {
             log.warn("the account server {} does not have the account {}; send it there with nsc push", server, key);
         }

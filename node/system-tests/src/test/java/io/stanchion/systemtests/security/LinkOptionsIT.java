@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -66,27 +67,80 @@ class LinkOptionsIT {
         }
     }
 
+    @Test
+    void shouldHaveGatewaysAsAHubButNotAsASpoke() throws Exception {
+        RawNatsClient spoke = start(Kind.REFERENCE, leafPort(port, ""));
+        RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port + 2, ""));
+        start(
+                Kind.OURS,
+                SYSTEM
+                        + leafPort(port + 3, "remotes: [" + entry(port, "hub: true") + "]")
+                        + gateway("near", port + 2, "far", port + 1, ""));
+
+        assertLinked(spoke, far);
+        reference(remote(port + 3, "hub: true")).awaitLog("a cluster with gateways cannot be a spoke");
+    }
+
+    @Test
+    void shouldKeepOneLinkToASpokeThatAllNodesDial() throws Exception {
+        RawNatsClient spoke = start(Kind.REFERENCE, leafPort(port, ""));
+        TestCluster hub = cluster(3, node -> "jetstream {}\n" + remote(port, "hub: true"));
+        TestNode linked = await().during(Duration.ofSeconds(2))
+                .until(
+                        () -> hub.nodes().stream()
+                                .filter(node ->
+                                        !node.page("/leafz").path("leafs").isEmpty())
+                                .toList(),
+                        nodes -> nodes.size() == 1)
+                .get(0);
+        RawNatsClient client = connect(hub.nodes().get(hub.nodes().indexOf(linked) == 0 ? 1 : 0));
+
+        assertLinked(spoke, client);
+        assertStoredOnce(spoke, client);
+        linked.stopAbruptly();
+        awaitPath(spoke, client);
+    }
+
+    @Test
+    void shouldRefuseAHubWithoutALinkToTheServingNode() throws Exception {
+        TestCluster spoke = cluster(3, node -> "jetstream {}\n" + leafPort(port + node, "no_advertise: true"));
+        RawNatsClient served = start(Kind.REFERENCE, remote(port, "hub: true"));
+        RawNatsClient client = connect(spoke.nodes().get(0));
+        assertStoredOnce(served, client);
+
+        reference(remote(port + 1, "hub: true")).awaitLog("give it a remote for each node");
+
+        assertThat(request(served, "s.later", "").payload().toStringUtf8()).contains("seq");
+        RawNatsClient complete = start(
+                Kind.REFERENCE,
+                "leafnodes { remotes: %s }".formatted(List.of(entry(port, "hub: true"), entry(port + 1, "hub: true"))));
+        assertLinked(complete, connect(spoke.nodes().get(1)));
+    }
+
     @ParameterizedTest
     @EnumSource
-    void shouldBeALeafNodeAndHaveGateways(Kind kind) throws Exception {
+    void shouldDeliverToAHubOnASubjectThatItDoesNotImport(Kind kind) throws Exception {
         RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
-        RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port + 2, ""));
-        RawNatsClient near = start(kind, SYSTEM + remote(port, "") + gateway("near", port + 2, "far", port + 1, ""));
+        String store = kind == Kind.OURS ? "" : "store_dir: '" + directory + "'";
+        RawNatsClient spoke =
+                start(kind, "jetstream { domain: edge, " + store + " }\n" + remote(port, "deny_imports: 'up.>'"));
+        assertStoredOnce(hub, spoke);
+        var local = spoke.subscribe("up.*");
+        var pushed = hub.subscribe("up.push");
+        var pulled = hub.subscribe("up.pull");
+        awaitPath(spoke, hub);
 
-        assertLinked(near, hub);
-        assertLinked(near, far);
-        assertHidden(far, near, hub);
-        assertHidden(hub, near, far);
+        String api = "$JS.edge.API.CONSUMER.";
+        request(hub, api + "CREATE.S.push", "{\"stream_name\":\"S\",\"config\":{\"deliver_subject\":\"up.push\"}}");
+        request(hub, api + "CREATE.S.pull", "{\"stream_name\":\"S\",\"config\":{\"ack_policy\":\"explicit\"}}");
+        hub.publishText(api + "MSG.NEXT.S.pull", "up.pull", "");
 
-        var behindGateway = far.subscribe("both");
-        var local = near.subscribe("both");
-        awaitPath(near, far);
-        awaitPath(hub, near);
-        hub.publishText("both", null, "");
-        RawNatsClient.take(local, "the message of the hub");
-        awaitPath(hub, near);
-        awaitPath(near, far);
-        assertThat(behindGateway).as("%s", Difference.HUB_AND_GATEWAYS).hasSize(kind == Kind.OURS ? 0 : 1);
+        assertThat(RawNatsClient.take(pushed, "a pushed message").headerBytes()).isZero();
+        assertThat(RawNatsClient.take(pulled, "a pulled message").headerBytes()).isZero();
+        awaitPath(hub, spoke);
+        assertThat(local.isEmpty())
+                .as("%s", Difference.DELIVERY_TO_DENIED_IMPORT)
+                .isEqualTo(kind == Kind.OURS);
     }
 
     @ParameterizedTest
@@ -256,8 +310,9 @@ class LinkOptionsIT {
                         block.formatted(port + 1, "nats_routes: true, routes: ['nats://127.0.0.1:" + port + "']")));
     }
 
-    @Test
-    void shouldCacheAnAccountOfTheHubUntilItIsDeleted() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCacheAnAccountOfTheHubUntilItIsDeleted(boolean missesDeletion) throws Exception {
         TestOperator system = new TestOperator();
         TestOperator shop = system.withNewAccount();
         String common = TestCluster.LONG_LOGIN_TIMEOUT
@@ -272,11 +327,15 @@ class LinkOptionsIT {
                                 shop.accountId(),
                                 shop.accountJwt()));
         String settings = common
-                + "resolver { type: cache, dir: '%s' }\n".formatted(directory.resolve("cache"))
+                + "resolver { type: cache, ttl: '%s', dir: '%s' }\n"
+                        .formatted(missesDeletion ? "1s" : "2m", directory.resolve("cache"))
                 + remote(
                         port,
-                        "account: %s, credentials: %s"
-                                .formatted(system.accountId(), file(new String(system.credentials(), UTF_8))));
+                        "deny_imports: '%s', account: %s, credentials: %s"
+                                .formatted(
+                                        missesDeletion ? "$SYS.REQ.CLAIMS.DELETE" : "other",
+                                        system.accountId(),
+                                        file(new String(system.credentials(), UTF_8))));
         int spoke = cluster(1, node -> settings).nodes().get(0).clientPort();
 
         Connection client =

@@ -187,16 +187,10 @@ final class LeafSettings {
             }
         }
         if (SuperClusterSettings.areOn(values) && !enabled(values).stream().allMatch(LeafRemoteEntry::isHub)) {
-            errors.warn(
+            errors.add(
                     location,
-                    key
-                            + ": messages do not pass between a hub and the gateways; give the remote to each cluster that needs the hub");
-        }
-        if (values.get(ClusterSettings.CLUSTERED) && enabled(values).stream().anyMatch(LeafRemoteEntry::isHub)) {
-            errors.warn(
-                    location,
-                    key
-                            + ": a server that several nodes dial with hub: true sends each message to all of them; give that remote to one node only");
+                    key,
+                    "a cluster with gateways cannot be a leaf node, because no message would pass between the hub and the gateways; set hub: true in the remote, or let the other side dial");
         }
     }
 

@@ -83,7 +83,6 @@ class NatsServerKeysTest {
             authorization { users: [{ user: ann }] }                                     | can log in as ann
             leaf { port: 1, authorization { user: edge } }                               | can log in as edge
             gateway { name: g, port: 1, tls { PAIR, insecure: true } }                   | an impostor gets its login
-            leaf { remotes: [{ url: x }] }, gateway { name: g, port: 1 }                 | between a hub and the gateways
             authorization { user: a, password: b, permissions { publish: x } }           | permissions: no effect
             max_payload: 256MB                                                           | lowered from 256MB to 64MB
             max_control_line: 2MB                                                        | lowered from 2MB to 1MB
