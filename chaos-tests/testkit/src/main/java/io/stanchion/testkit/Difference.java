@@ -20,7 +20,7 @@ public enum Difference {
     RESOLVER_CACHE(
             Area.SETTINGS,
             "Evicts JWTs from a resolver of type `cache` at its `limit` and `ttl`, and skips updates of accounts that it does not use.",
-            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes. Then removes an account that the linked servers no longer have.",
+            "Keeps all fetched and pushed JWTs up to a share of the heap, and fetches them again after `ttl`, at the latest after 2 minutes. Removes an account, and disconnects its clients, if the linked servers lack it five times in a row, unless the configuration names it.",
             "Clients can log in while the link is down, and a missed revocation or deletion applies when it is back."),
     PROXY_HEADER_CHECKS(
             Area.SETTINGS,
@@ -709,7 +709,7 @@ public enum Difference {
     DELIVERY_TO_DENIED_IMPORT(
             Area.LINKS,
             "Sends to all subscribers of a deliver subject or reply subject that a hub has named, also if it is in `deny_imports`.",
-            "Sends only over the leaf remotes that deny the subject.",
+            "Sends only over that remote. If several remotes of the account have `deny_imports`, sends to nobody, and warns at the start.",
             "A hub must not publish to a denied subject through JetStream."),
     LEAF_STORED_SUBJECT(
             Area.LINKS,

@@ -23,6 +23,9 @@ import java.util.function.ToLongFunction;
 public final class LinkServingCoordinator {
     private static final long POLL_MILLIS = 100;
 
+    /** One more user outweighs any number of hubs, because a user can claim many cluster names. */
+    private static final int USER_WEIGHT = 1_024;
+
     private final Timers timers;
     private final AtomicBoolean isPolling = new AtomicBoolean();
     private final AtomicLong refusalBytes = new AtomicLong();
@@ -100,17 +103,27 @@ public final class LinkServingCoordinator {
         mayBeReplaced = condition;
     }
 
-    /** The number of open links in each group to which every node needs links of its own: hubs, routes and other clusters. */
+    /**
+     * The number of open links in each group to which every node needs links of its own: hubs, routes and other clusters. For hubs that
+     * dial, a score: their users count first, and their clusters break ties.
+     */
     public Map<LinkGroup, Integer> reach() {
         Map<LinkGroup, Integer> counts = new HashMap<>();
-        Set<Map.Entry<LinkGroup, String>> users = new HashSet<>();
+        Map<LinkGroup, Map<String, Set<String>>> diallingHubs = new HashMap<>();
         for (LinkServingState link : outbound) {
-            // A user counts once, so that it cannot draw the service away from other hubs with more links.
-            if (!link.isOfDiallingHub()
-                    || users.add(Map.entry(link.group(), link.link().identity().user()))) {
+            if (link.isOfDiallingHub()) {
+                diallingHubs
+                        .computeIfAbsent(link.group(), group -> new HashMap<>())
+                        .computeIfAbsent(link.link().identity().user(), user -> new HashSet<>())
+                        .add(link.link().identity().cluster());
+            } else {
                 counts.merge(link.group(), 1, Integer::sum);
             }
         }
+        diallingHubs.forEach((group, clustersByUser) -> {
+            int hubs = clustersByUser.values().stream().mapToInt(Set::size).sum();
+            counts.put(group, (clustersByUser.size() - 1) * USER_WEIGHT + Math.min(hubs, USER_WEIGHT));
+        });
         return counts;
     }
 

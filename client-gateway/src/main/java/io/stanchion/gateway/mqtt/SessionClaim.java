@@ -159,7 +159,6 @@ public final class SessionClaim {
     private boolean mayAdopt(SessionRecord record) {
         SubjectRules rules = context.client.publisher().permissions().subscribe();
         return record.getImported()
-                && !request.isClean
                 && record.getFiltersList().stream()
                         .allMatch(filter -> rules.permits(
                                 Subject.ofBytes(filter.getPattern().toByteArray())));

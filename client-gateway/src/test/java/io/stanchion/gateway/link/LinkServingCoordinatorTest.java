@@ -213,7 +213,22 @@ class LinkServingCoordinatorTest {
     }
 
     @Test
-    void shouldCountTheHubsOfOneUserOnce() throws Exception {
+    void shouldRankDiallingHubsByUsersAndThenByClusters() throws Exception {
+        LinkGroup group = LinkGroup.ofDiallingHubs("$G");
+        List<Peer> hubs = List.of(connectHub(), connectHub(), connectHub());
+        for (int i = 0; i < hubs.size(); i++) {
+            hubs.get(i).connection.identify(new LinkIdentity("1", "far", "far" + i, "$G", "ann", false));
+        }
+        assertThat(serving.reach()).containsEntry(group, 3);
+
+        for (Peer hub : hubs.subList(1, 3)) {
+            hub.connection.identify(new LinkIdentity("1", "far", "far", "$G", "bob", false));
+        }
+        assertThat(serving.reach().get(group)).isGreaterThan(3);
+    }
+
+    @Test
+    void shouldCountTheLinksOfOneHubOnce() throws Exception {
         connectHub();
         connectHub();
 

@@ -90,6 +90,11 @@ final class DialledLeafDialect implements LinkDialect {
             link.fail("this is not a port for leaf nodes; correct leafnodes.remotes", "", CloseReason.WRONG_PORT);
         } else if (!remote.role().isSpoke() && hub.leavesToAnotherNode(info.text("server_id"))) {
             link.close(CloseReason.DUPLICATE_LINK);
+        } else if (!remote.role().isSpoke() && hub.waitsForLeader()) {
+            link.fail(
+                    "this node has no leader, and another node may have the link to this spoke; restore the quorum, or restart this node",
+                    "",
+                    CloseReason.CLIENT_CLOSED);
         } else if (link.isSecure() || link.isWebSocket()) {
             logIn(nonce);
         } else if (info.flag("tls_required")) {
@@ -154,7 +159,7 @@ final class DialledLeafDialect implements LinkDialect {
         discover(info);
         Account account = context.accounts().named(remote.account());
         DialledLeafRules rules =
-                new DialledLeafRules(account, remote, info.text("remote_account"), hubImports, hubExports);
+                new DialledLeafRules(account, hub, info.text("remote_account"), hubImports, hubExports);
         String cluster = SpokeConnectOptions.clusterOf(info, identity.serverName());
         LeafForwarder traffic = new LeafForwarder(context, link, account, role, cluster, rules, loops);
         // Not named by its URLs, which may differ between our nodes.

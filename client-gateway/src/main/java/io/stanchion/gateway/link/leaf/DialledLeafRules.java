@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What may cross a link to a hub: the deny lists of the remote, and the permissions that the hub has told. A hub closes a link that exceeds its
- * permissions, so one client of ours would otherwise disconnect all others. Immutable.
+ * permissions, so one client of ours would otherwise disconnect all others. Thread-safe.
  */
 final class DialledLeafRules implements LeafRules {
+    private final HubConnector hub;
     private final Permissions permissions;
     private final SubjectRules imports;
     private final SubjectRules exports;
@@ -29,11 +30,9 @@ final class DialledLeafRules implements LeafRules {
      * @param hubExports what the hub lets this node publish
      */
     DialledLeafRules(
-            Account account,
-            LeafRemoteConfig remote,
-            String hubAccount,
-            SubjectRules hubImports,
-            SubjectRules hubExports) {
+            Account account, HubConnector hub, String hubAccount, SubjectRules hubImports, SubjectRules hubExports) {
+        this.hub = hub;
+        LeafRemoteConfig remote = hub.remote();
         List<Subject> denyImports = AccountHashes.expandLeaf(remote.denyImports(), account.name(), hubAccount);
         List<Subject> denyExports = AccountHashes.expandLeaf(remote.denyExports(), account.name(), hubAccount);
         this.permissions = new Permissions(
@@ -92,11 +91,15 @@ final class DialledLeafRules implements LeafRules {
         return exports.permits(subject) && (privacy.allows(message, subject) || isForDeniedImport(message, subject));
     }
 
-    /** As in nats-server, {@code deny_imports} does not limit what JetStream sends to the hub. */
+    /**
+     * As in nats-server, {@code deny_imports} does not limit what JetStream sends to the hub. All such remotes share one login, so with
+     * several of them, a client of another hub may have named the subject.
+     */
     private boolean isForDeniedImport(Message message, Subject subject) {
         AuthorizedRecipient recipient = message.recipient();
         return recipient != null
                 && recipient.login().equals(Login.REMOTE_ONLY)
+                && hub.isOnlyRemoteWithDenyImports()
                 && permissions.publish().denies(subject, null);
     }
 

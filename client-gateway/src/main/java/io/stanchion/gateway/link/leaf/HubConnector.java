@@ -34,6 +34,8 @@ final class HubConnector {
     /** Whether another node has had a link to the spoke of this remote. */
     private volatile boolean isShared;
 
+    private volatile boolean isOnlyRemoteWithDenyImports;
+
     // Guarded by this.
     private DialSettings dialSettings;
     private @Nullable LinkDialler dialler;
@@ -110,6 +112,20 @@ final class HubConnector {
         }
     }
 
+    /** Also applies to an open link. */
+    void compareWith(List<LeafRemoteConfig> allRemotes) {
+        isOnlyRemoteWithDenyImports = allRemotes.stream()
+                .filter(other -> other.account().equals(remote.account())
+                        && !other.denyImports().isEmpty())
+                .toList()
+                .equals(List.of(remote));
+    }
+
+    /** Among the remotes of its account. */
+    boolean isOnlyRemoteWithDenyImports() {
+        return isOnlyRemoteWithDenyImports;
+    }
+
     LeafRemoteConfig remote() {
         return remote;
     }
@@ -119,12 +135,17 @@ final class HubConnector {
         return Objects.requireNonNull(dialler);
     }
 
-    /** For a remote with {@code hub: true}. A node that is cut off does not know the links of the others, and must not replace them. */
+    /** For a remote with {@code hub: true}. */
     boolean leavesToAnotherNode(String serverId) {
         if (context.serving().reversedLinks().isDialledByAnotherNode(remote.account(), serverId)) {
             isShared = true;
             return true;
         }
+        return false;
+    }
+
+    /** A node that is cut off does not know the links of the others, and must not replace them. */
+    boolean waitsForLeader() {
         return isShared && context.serving().mayBeReplaced();
     }
 

@@ -83,6 +83,7 @@ public final class LeafNodeService implements LinkService {
         HubConnector hub = hubs.computeIfAbsent(
                 settings.remote(), added -> new HubConnector(context, settings, this::loopDetector));
         hub.reconfigure(settings);
+        hub.compareWith(config.remotes());
         if (isOpen) {
             hub.dial();
         }

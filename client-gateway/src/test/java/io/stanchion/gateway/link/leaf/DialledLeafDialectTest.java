@@ -7,10 +7,15 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.Unpooled;
+import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.security.Authenticator;
+import io.stanchion.proto.AuthorizedRecipient;
+import io.stanchion.proto.Login;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -106,6 +111,27 @@ class DialledLeafDialectTest {
         hub.say(info);
 
         assertThat(hub.readAll()).isEmpty();
+    }
+
+    @Test
+    void shouldDeliverOnADeniedSubjectOnlyWhileNoOtherHubCanHaveNamedIt() throws Exception {
+        LeafRemoteBuilder first = remote(port.getLocalPort()).denyImports(subjects("admin.>"));
+        LeafRemoteBuilder second = remote(newPort().getLocalPort()).denyImports(subjects("admin.>"));
+        spoke = network.spoke(first);
+        ScriptedPeer hub = accept(port, "");
+        hub.say("LS+ >");
+        hub.sync();
+        AuthorizedRecipient recipient = AuthorizedRecipient.ofJetStream(Login.REMOTE_ONLY, true);
+        Message delivery = new Message(Subject.of("admin.x"), null, 0, Unpooled.EMPTY_BUFFER, null, null, recipient);
+
+        spoke.router().publish(delivery);
+        assertThat(hub.readLine()).isEqualTo("LMSG admin.x 0");
+        spoke.reconfigure(config(Listener.OFF, first.build(), second.build()));
+        hub.sync();
+        spoke.router().publish(delivery);
+        spoke.publish("orders");
+
+        assertThat(hub.readLine()).isEqualTo("LMSG orders 0");
     }
 
     @Test

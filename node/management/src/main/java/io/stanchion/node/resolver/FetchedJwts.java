@@ -36,6 +36,9 @@ final class FetchedJwts implements AutoCloseable {
     /** The subdirectory for the last JWTs of accounts that the server no longer has. They keep earlier JWTs from coming back. */
     private static final String REMOVED = "removed";
 
+    /** A cache removes an account that is missing in this many consecutive refreshes. */
+    static final int MISSES_MAX = 5;
+
     private final Path directory;
     private final long tokenBytesMax;
     private final LimitCounters limitCounters;
@@ -50,6 +53,10 @@ final class FetchedJwts implements AutoCloseable {
     /** The issue times of the JWTs that were removed, by account key. */
     private final Map<String, Long> issuedAtMin = new HashMap<>();
 
+    /** By account key: the consecutive refreshes in which the linked servers did not have it. */
+    private final Map<String, Integer> misses = new HashMap<>();
+
+    private Set<String> preloaded;
     private long tokenBytes;
     private boolean isClosed;
 
@@ -61,6 +68,7 @@ final class FetchedJwts implements AutoCloseable {
         this.jwtAuthenticator = jwtAuthenticator;
         this.tokenBytesMax = tokenBytesMax;
         this.limitCounters = limitCounters;
+        this.preloaded = Set.copyOf(keysOf(jwtAuthenticator));
     }
 
     /** Reads the directory, creating it if necessary. */
@@ -117,7 +125,11 @@ final class FetchedJwts implements AutoCloseable {
 
     /** The public keys of all accounts with a JWT in force. */
     List<String> keys() {
-        return jwtAuthenticator.accounts().all().stream()
+        return keysOf(jwtAuthenticator);
+    }
+
+    private static List<String> keysOf(JwtAuthenticator authenticator) {
+        return authenticator.accounts().all().stream()
                 .map(account -> account.head().subject())
                 .toList();
     }
@@ -129,6 +141,7 @@ final class FetchedJwts implements AutoCloseable {
             if (!isClosed) {
                 putInForce(account);
                 unconfirmed.remove(account.head().subject());
+                misses.remove(account.head().subject());
                 write(account);
             }
         } finally {
@@ -228,6 +241,20 @@ final class FetchedJwts implements AutoCloseable {
         }
     }
 
+    /** The linked servers of a cache lack this account. Either the cache has missed a deletion, or they have lost their data for a while. */
+    void onMiss(AccountJwt account) {
+        String key = account.head().subject();
+        lock.lock();
+        try {
+            if (!preloaded.contains(key) && misses.merge(key, 1, Integer::sum) >= MISSES_MAX) {
+                misses.remove(key);
+                remove(key, account.head().issuedAt());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Removes a fetched account at once, unless its JWT was issued after that time in Unix seconds. */
     void remove(String key, long issuedAtMax) {
         lock.lock();
@@ -259,9 +286,8 @@ final class FetchedJwts implements AutoCloseable {
         lock.lock();
         try {
             Set<String> issuers = changed.trustedOperators().issuers();
-            changed.accounts()
-                    .all()
-                    .forEach(account -> unconfirmed.remove(account.head().subject()));
+            preloaded = Set.copyOf(keysOf(changed));
+            unconfirmed.removeAll(preloaded);
             fetched.values().stream()
                     .filter(account -> issuers.contains(account.head().issuer()))
                     .forEach(changed.accounts()::put);

@@ -47,7 +47,6 @@ final class FetchingResolver implements AccountResolver {
 
     private final JwtSource server;
     private final boolean isCache;
-    private final String systemKey;
     private final ClaimReplies replies;
     private final FetchedJwts jwts;
     private final ClaimEndpoints endpoints;
@@ -72,7 +71,6 @@ final class FetchingResolver implements AccountResolver {
     FetchingResolver(AccountsConfig config, FetchedJwts jwts, Router system, ClaimReplies replies) throws IOException {
         Duration lookupTimeout = config.resolver().lookupTimeout();
         this.isCache = lookupTimeout != null;
-        this.systemKey = config.system();
         this.replies = replies;
         this.server = lookupTimeout != null
                 ? new ClaimLookupClient(system, config.system(), lookupTimeout)
@@ -297,14 +295,13 @@ final class FetchingResolver implements AccountResolver {
         }
     }
 
-    /** A cache has missed a deletion. It asks once more, because the only server with the account may have been slow. */
-    private void onUnknown(String key, @Nullable AccountJwt before) throws IOException {
-        if (!isCache || before == null || key.equals(systemKey)) {
+    private void onUnknown(String key, @Nullable AccountJwt before) {
+        if (!isCache) {
             jwts.onUnknown(key);
-        } else if (!tryFetch(key)) {
-            jwts.remove(key, before.head().issuedAt());
+        } else if (before != null && !configured.contains(key)) {
+            jwts.onMiss(before);
         }
-        if (configured.contains(key) && jwts.find(key) == null) {
+        if (isCache || (configured.contains(key) && jwts.find(key) == null)) {
             log.warn("the account server {} does not have the account {}; send it there with nsc push", server, key);
         }
     }

@@ -260,6 +260,37 @@ class UrlResolverTest {
     }
 
     @Test
+    void shouldRemoveACachedAccountOnlyAfterConsecutiveMisses() throws Exception {
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
+        AccountJwt account = jwts.read(operator.accountJwt());
+        jwts.save(account);
+        jwts.onMiss(account);
+        jwts.saveUnlessOvertaken(account, account);
+
+        for (int i = 0; i < FetchedJwts.MISSES_MAX; i++) {
+            assertThat(jwts.find(key)).isNotNull();
+            jwts.onMiss(account);
+        }
+
+        assertThat(jwts.find(key)).isNull();
+    }
+
+    @Test
+    void shouldKeepAPreloadedAccountThatTheLinkedServersLack() throws Exception {
+        AccountJwt account = AccountJwt.decode(operator.accountJwt());
+        JwtAuthenticator preloaded = newAuthenticator();
+        preloaded.accounts().put(account);
+        FetchedJwts jwts = FetchedJwts.open(directory, preloaded, MemoryPlan.ofWholeHeap());
+        jwts.save(account);
+
+        for (int i = 0; i < FetchedJwts.MISSES_MAX; i++) {
+            jwts.onMiss(account);
+        }
+
+        assertThat(jwts.find(key)).isNotNull();
+    }
+
+    @Test
     void shouldCorrectANodeThatHasFetchedAnEarlierJwt() throws Exception {
         server.put(key, operator.accountJwt(200, ""));
         assertThat(fetch(startNode("a", NEVER), key)).isEmpty();

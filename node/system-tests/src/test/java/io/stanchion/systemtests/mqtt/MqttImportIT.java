@@ -102,7 +102,6 @@ class MqttImportIT extends MqttTestBase {
         run(0, "--finish");
 
         int port = portOf(follower);
-        connect(port, CLEAN | LOGIN, "device", "twin", "p").disconnect();
         connect(port, LOGIN, "device", "other", "p");
         device = open(port).connect(LOGIN, "device", "device", "p");
         device.expect(SESSION_PRESENT);
