@@ -46,8 +46,27 @@ final class AckLeaseTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldGiveUpTheReservationOfACrashedLeaderAtAHandover() {
-        create(jobs().clearFilterSubject());
+    void shouldNotUseUpAnAttemptForAMessageThatACrashedLeaderMayHaveSent() {
+        create(jobs().setMaxDeliver(2));
+        fetch(9);
+        ack(2);
+        ack(4);
+        commit();
+        failOver();
+        fetch(9);
+        commit();
+        log.publish(List.of("s.b"));
+        failOver();
+
+        assertThat(fetch(9)).containsExactly("6 x2");
+        assertThat(deliveredAfter(WAIT)).containsExactly("6 x3");
+        assertThat(deliveredAfter(WAIT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "s.b"})
+    void shouldGiveUpTheReservationOfACrashedLeaderAtAHandover(String filter) {
+        create(jobs().setFilterSubject(filter));
         fetch(9);
         commit();
         failOver();

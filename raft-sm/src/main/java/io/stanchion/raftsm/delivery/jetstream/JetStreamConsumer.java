@@ -740,6 +740,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                                 : sequences.reserve(wanted, logNanos.getAsLong()))
                 .setFloorConsumerSeq(floorConsumerSequence())
                 .setMaybeDelivered(sender.maybeDelivered())
+                .setMaybeDeliveredUntil(sender.maybeDelivered() > 0 ? member.maybeDeliveredUntil() : 0)
                 .setDeliveredNanos(sender.deliveredNanos())
                 .setAcknowledgedNanos(acknowledgedNanos)
                 .setFilterChanges(state.record().getFilterChanges())

@@ -113,8 +113,16 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         } else if (!isCreated && hasAcks() && order == null) {
             maybeDelivered = Math.max(
                     reported.getMaybeDelivered(), reported.getReservedConsumerSeq() - reported.getConsumerSeq());
-            member.markMaybeDeliveredUntil(maybeDelivered > 0 ? state.deliverableUntil() : 0);
+            member.markMaybeDeliveredUntil(maybeDelivered > 0 ? maybeDeliveredUntil(state) : 0);
         }
+    }
+
+    /** A leader without a reservation has delivered nothing after its report, so the bound from its predecessor still holds. */
+    private static long maybeDeliveredUntil(JetStreamMemberState state) {
+        JetStreamProgress reported = state.record().getProgress();
+        return reported.getMaybeDeliveredUntil() > 0 && reported.getReservedConsumerSeq() <= reported.getConsumerSeq()
+                ? Math.min(reported.getMaybeDeliveredUntil(), state.deliverableUntil())
+                : state.deliverableUntil();
     }
 
     void configure(ConsumerConfig changed) {
