@@ -374,6 +374,11 @@ public enum Difference {
             "With `interest`, can keep a message that all matching consumers have passed or start after, until a periodic cleanup in a cluster. That cleanup also removes older messages without a consumer.",
             "Removes such a message at once. Has no periodic cleanup of the messages that [an update to `interest`](jetstream.md#streams) has kept.",
             "No present consumer would get that message. The content of the stream does not depend on when a cleanup runs."),
+    UNCLAIMED_AFTER_LATE_START(
+            Area.STREAMS,
+            "Removes a message that an update to `interest` has kept as soon as a consumer with any deliver policy acknowledges it.",
+            "Keeps that message if the consumer has `last` or `last_per_subject`. After a reset or a change of its filter, that can hold for each policy except `all`.",
+            "Only the leader knows which messages such a consumer has skipped, and those must stay for their own consumer."),
     MULTI_LAST_BEYOND_END(
             Area.STREAMS,
             "Can answer `multi_last` with `404 No Results` if no message is stored at `up_to_seq`.",

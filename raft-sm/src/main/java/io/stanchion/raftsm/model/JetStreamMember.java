@@ -155,6 +155,13 @@ public final class JetStreamMember extends StoredRow {
         return sequence > record.getFilteredSince() && !needs(sequence);
     }
 
+    /** This consumer may have skipped earlier messages at its start, so it is no reason to remove those that {@link Stream#keepsUnclaimed}. */
+    long firstClaimed() {
+        return config().getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
+                ? 1
+                : Math.min(record.getFilteredSince(), record.getLastAtCreation()) + 1;
+    }
+
     /** Takes the configuration and the owner of an update. Returns whether the filter has changed. */
     boolean configure(JetStreamMemberRecord wanted) {
         SubjectFilter former = filter;

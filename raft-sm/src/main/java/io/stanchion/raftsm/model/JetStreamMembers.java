@@ -98,13 +98,25 @@ public final class JetStreamMembers implements StreamConsumers {
                 wanted.toBuilder()
                         .setConsumer(id)
                         .setLastSent(startOf(wanted.getConfig()) - 1)
-                        // A work queue keeps the messages before the start.
-                        .setFilteredSince(
-                                StreamSources.isForCopy(wanted.getConfig()) ? startOf(wanted.getConfig()) - 1 : 0)
+                        .setFilteredSince(unacknowledgedUntil(wanted.getConfig()))
                         .setCreatedNanos(out.timeNanos())
                         .setLastAtCreation(stream.channel().last())
                         .setProgress(initialProgress(wanted.getConfig(), out)),
                 out);
+    }
+
+    /** A late start acknowledges nothing if the earlier messages wait for another consumer: in a work queue, or after an update to {@code interest}. */
+    private long unacknowledgedUntil(ConsumerConfig config) {
+        if (StreamSources.isForCopy(config)) {
+            return startOf(config) - 1;
+        } else if (!stream.keepsUnclaimed(Math.max(1, stream.channel().first()))) {
+            return 0;
+        }
+        return switch (config.getDeliverPolicy()) {
+            // Only the leader knows which messages these policies select.
+            case DELIVER_LAST, DELIVER_LAST_PER_SUBJECT -> stream.channel().last();
+            default -> startOf(config) - 1;
+        };
     }
 
     private static JetStreamProgress.Builder initialProgress(ConsumerConfig config, EffectCollector out) {
@@ -295,7 +307,7 @@ public final class JetStreamMembers implements StreamConsumers {
         long floor = count() == 1 ? stream.channel().first() : member.firstUnacknowledged();
         long first = keepsOnlyFromFloor(member) ? floor : stream.channel().first();
         remove(member, out);
-        stream.stopKeepingUnclaimed(floor);
+        stream.stopKeepingUnclaimed(count() == 0 ? floor : Math.max(floor, member.firstClaimed()));
         releaseFrom(first, out);
         if (stream instanceof ChannelBackedStream && member.isUsed()) {
             stream.channel().touch(out.activeNanos());
@@ -447,7 +459,8 @@ public final class JetStreamMembers implements StreamConsumers {
                     return true;
                 }
             }
-            return matching.isEmpty() && stream.keepsUnclaimed(sequence);
+            return stream.keepsUnclaimed(sequence)
+                    && matching.stream().allMatch(member -> sequence < member.firstClaimed());
         };
     }
 

@@ -254,7 +254,7 @@ public sealed class Stream permits ChannelBackedStream {
         requestTicks(out);
     }
 
-    /** Whether this message stays although it matches no consumer. It is older than the update to {@code interest}, and its consumer may follow. */
+    /** Whether this message stays although no consumer has claimed it. It is older than the update to {@code interest}, and its consumer may follow. */
     final boolean keepsUnclaimed(long sequence) {
         return sequence <= unclaimedLast;
     }

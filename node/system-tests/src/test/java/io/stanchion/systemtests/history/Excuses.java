@@ -140,6 +140,7 @@ final class Excuses {
                             && it.has("error.*", "error.*")
                             && (it.step().headers().size() > 1
                                     || it.isAt(INVALID + "|!.*!.*\\|")
+                                    || it.has(".*rollup not permitted", ".*batch rollup \\w+ invalid")
                                     || it.has("error 10174.*", ".*")
                                     || it.has(".*", "error 10174.*")
                                     || it.follows("max_msg_size|sealed|counter|'new'"))),
@@ -182,6 +183,7 @@ final class Excuses {
                             && it.follows(REMOVAL_BY_PUBLISH)
                             && (it.isAt("^batch") || it.follows("max_bytes':40\\b"))),
             new Rule(Difference.INTEREST_CLEANUP, "stream/state/messages", Excuses::hasRemovedUnneededMessage),
+            new Rule(Difference.UNCLAIMED_AFTER_LATE_START, "stream/state/messages", Excuses::hasKeptUnclaimedMessage),
             new Rule(
                     Difference.PUSH_WITHOUT_ACKS_UNDER_LIMIT,
                     "reply/0",
@@ -382,6 +384,15 @@ final class Excuses {
         boolean hasLeftExhausted =
                 it.isAt("CONSUMER.DELETE|^expire.*inactive|filter_subject") && it.follows("max_deliver':\\d.*" + DUE);
         return isAhead || isOlderWithoutAcks || hasLeftExhausted;
+    }
+
+    private static boolean hasKeptUnclaimedMessage(Mismatch it) {
+        String updated = "(publish|batch) .*update S [^\n]*'interest'";
+        String moved =
+                "create ([A-C]) [^\n]*deliver_policy':'(?!all).*(RESET.S.\\1|(create|update) \\1 [^\n]*filter_subject)";
+        return !it.isLower()
+                && it.at("stream/config/retention").actual().equals("interest")
+                && (it.follows(updated + ".*deliver_policy':'last") || (it.follows(updated) && it.follows(moved)));
     }
 
     private static Stream<String> namesOf(Mismatch it, String pattern) {
