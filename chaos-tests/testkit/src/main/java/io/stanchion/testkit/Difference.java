@@ -501,7 +501,7 @@ public enum Difference {
             "Otherwise a message that no client has seen could be used up or acknowledged."),
     POSITION_OVER_GAPS(
             Area.CONSUMERS,
-            "Moves `delivered` and `ack_floor` over removed, filtered and exhausted messages only at some events, such as a purge.",
+            "Moves `delivered` and `ack_floor` over removed, filtered and exhausted messages only at some events, such as a purge. After a purge, the floor can stay below acknowledged messages.",
             "Reports the floor just below the oldest unacknowledged message, and both positions at least at the start of the stream. A reset without `seq` returns to that floor, and so not to such messages below it.",
             "The positions follow from the present state."),
     LAST_ACK_TIME(
@@ -519,6 +519,16 @@ public enum Difference {
             "May notice only at the next pull that a message has reached `max_deliver`.",
             "Sends the advisory, and frees the place in `max_ack_pending`, as soon as the last delivery has failed.",
             "A dead letter must not wait for a worker."),
+    NAK_DELAY_AFTER_UPDATE(
+            Area.CONSUMERS,
+            "Shifts the delay of an earlier NAK when an update changes `ack_wait`.",
+            "Keeps the delay.",
+            "The worker has asked for that delay."),
+    WINDOW_LOWERED_TO_ONE(
+            Area.CONSUMERS,
+            "Redelivers any due message of a push consumer whose `max_ack_pending` was lowered to 1.",
+            "Redelivers a message only after the earlier ones are acknowledged or exhausted.",
+            "A window of one promises the order of the stream, also if a leader change leaves several messages pending."),
     LATE_PROGRESS(
             Area.CONSUMERS,
             "Redelivers a message that is already due, in spite of `+WPI`.",
@@ -536,7 +546,7 @@ public enum Difference {
             "It cannot be delivered again, and would hold a place in `max_ack_pending`."),
     PURGE_AND_REDELIVERY(
             Area.CONSUMERS,
-            "At a purge or a rollup, forgets which remaining messages are due, and can forget that they are unacknowledged or exhausted. Can ignore their NAKs afterwards.",
+            "At a purge or a rollup, forgets which remaining messages are due, and can forget that they are unacknowledged or exhausted. Can ignore their NAKs afterwards, or remove them from a stream with `interest`.",
             "Keeps the state of the messages that remain.",
             "They would be redelivered late or never."),
     REMOVAL_WITH_ACK_ALL(
@@ -576,7 +586,7 @@ public enum Difference {
             "A pin that no client renews would block the other clients."),
     CHANGED_PRIORITY_POLICY(
             Area.CONSUMERS,
-            "Keeps the pin and the order of the waiting pulls when an update changes `priority_policy`.",
+            "Keeps the pin, and the order and thresholds of the waiting pulls, when an update changes `priority_policy`.",
             "Applies the new policy to all pulls.",
             "A pin without its policy would block the other clients."),
     RESET_OF_MISSING_CONSUMER(

@@ -64,6 +64,10 @@ final class Excuses {
                     "advisory/CONSUMER.UNPINNED/.*\\d",
                     it -> it.isAt("^(create|update)") && it.has(Mismatch.ABSENT, "ok")),
             new Rule(
+                    Difference.UNPINNED_ADVISORY,
+                    "reply/0/priority_groups/0/pinned_(client_id|ts)",
+                    Excuses::hasRemovedPolicyOfPin),
+            new Rule(
                     Difference.MULTI_LAST_BEYOND_END,
                     "reply/\\d",
                     it -> it.isAt("up_to_seq")
@@ -184,6 +188,7 @@ final class Excuses {
                             && (it.isAt("^batch") || it.follows("max_bytes':40\\b"))),
             new Rule(Difference.INTEREST_CLEANUP, "stream/state/messages", Excuses::hasRemovedUnneededMessage),
             new Rule(Difference.UNCLAIMED_AFTER_LATE_START, "stream/state/messages", Excuses::hasKeptUnclaimedMessage),
+            new Rule(Difference.PURGE_AND_REDELIVERY, "stream/state/messages", Excuses::hasKeptUnacknowledgedMessage),
             new Rule(
                     Difference.PUSH_WITHOUT_ACKS_UNDER_LIMIT,
                     "reply/0",
@@ -222,6 +227,15 @@ final class Excuses {
                     "consumer/./num_ack_pending",
                     it -> it.setting("ack_policy").equals("all") && !it.isLower() && !it.isAt("^(ack|pull)")),
             new Rule(
+                    Difference.REMOVAL_WITH_ACK_ALL,
+                    "consumer/./ack_floor/stream_seq",
+                    it -> it.setting("ack_policy").equals("all")
+                            && !it.isAt("^(ack|pull)")
+                            && it.change("ack_floor/stream_seq") > 0
+                            && it.at("consumer/" + it.consumer() + "/num_ack_pending")
+                                    .actual()
+                                    .equals(it.setting("max_ack_pending"))),
+            new Rule(
                     Difference.NEXT_WITHOUT_ACKS,
                     "delivery/.*\\d",
                     it -> it.isAt("NXT")
@@ -238,6 +252,12 @@ final class Excuses {
                     Difference.CHANGED_PRIORITY_POLICY,
                     "delivery/.*\\d",
                     it -> hasPulledUnderAnotherPolicy(it) && hasDeliveredNoFewer(it)),
+            new Rule(
+                    Difference.CHANGED_PRIORITY_POLICY,
+                    "delivery/.*\\d",
+                    it -> it.has(Mismatch.ABSENT, "message.*")
+                            && it.hasChanged("config/priority_policy")
+                            && it.follows("pull " + it.consumer() + " [^\n]*min_(ack_)?pending")),
             new Rule(
                     Difference.IMPLIED_SETTINGS,
                     "reply/0",
@@ -289,6 +309,25 @@ final class Excuses {
                     Difference.PURGE_AND_REDELIVERY,
                     "delivery/.*\\d",
                     it -> isRedelivery(it, it.ours()) && it.follows(dueAt(it) + ".*(" + PURGE + ")")),
+            new Rule(
+                    Difference.UNPINNED_ADVISORY,
+                    "consumer/.*/pinned_client_id",
+                    it -> hasRemovedPolicyOfPin(it) && hasDeliveredNoFewer(it)),
+            new Rule(
+                    Difference.POSITION_OVER_GAPS,
+                    "consumer/./(num_pending|delivered/consumer_seq)",
+                    Excuses::hasResetBeyondAcknowledged),
+            new Rule(
+                    Difference.NAK_DELAY_AFTER_UPDATE,
+                    "delivery/.*\\d",
+                    it -> isRedelivery(it, it.reference())
+                            && it.follows("ack " + it.consumer() + ".. -NAK \\{'delay.*expire " + it.consumer())),
+            new Rule(
+                    Difference.WINDOW_LOWERED_TO_ONE,
+                    "delivery/./push/\\d+",
+                    it -> isRedelivery(it, it.reference())
+                            && it.setting("max_ack_pending").equals("1")
+                            && it.counter("num_ack_pending") > 1),
             new Rule(
                     Difference.LATE_PROGRESS,
                     "delivery/.*\\d",
@@ -342,6 +381,27 @@ final class Excuses {
         return !it.at("consumer/" + it.consumer() + "/delivered/consumer_seq").isLower();
     }
 
+    private static boolean hasRemovedPolicyOfPin(Mismatch it) {
+        return it.before().containsKey("consumer/" + it.consumer() + "/priority_groups/0/pinned_client_id")
+                && it.hasChanged("config/priority_policy");
+    }
+
+    /** The consumer starts later than on nats-server, and still owes as many messages as before the reset. */
+    private static boolean hasResetBeyondAcknowledged(Mismatch it) {
+        return it.isAt("RESET.S." + it.consumer() + " \\{('seq':0)?}")
+                && it.isLower()
+                && !it.agreesOn("reply/0/reset_seq")
+                && it.follows(PURGE)
+                && it.follows("\nack " + it.consumer())
+                && owed(it, it.ours()) >= owed(it, it.before());
+    }
+
+    private static long owed(Mismatch it, Map<String, String> values) {
+        String prefix = "consumer/" + it.consumer();
+        return Mismatch.number(values.get(prefix + "/num_pending"))
+                + Mismatch.number(values.get(prefix + "/num_ack_pending"));
+    }
+
     private static boolean isRedelivery(Mismatch it, Map<String, String> values) {
         return Mismatch.number(values.get(it.name() + "/deliveries")) > 1;
     }
@@ -368,10 +428,14 @@ final class Excuses {
 
     /** No consumer misses a message, and nats-server is known to leave one behind here. */
     private static boolean hasRemovedUnneededMessage(Mismatch it) {
+        // A new filter can match an older message that its consumer has passed, and drop a pending message.
+        boolean isRefiltered =
+                it.isAt("filter_subject") && it.hasChangedFilter() && it.follows("update S [^\n]*'interest'");
+        String refiltered = isRefiltered ? "consumer/" + it.consumer() + "/num_ack_pending" : "";
         if (!it.isLower()
                 || !it.at("stream/config/retention").actual().equals("interest")
                 || !namesOf(it, "consumer/./(num_(pending|ack_pending)|delivered/consumer_seq)")
-                        .allMatch(it::agreesOn)) {
+                        .allMatch(name -> it.agreesOn(name) || name.equals(refiltered))) {
             return false;
         }
         long lastBefore = Mismatch.number(it.before().get("stream/state/last_seq"));
@@ -383,7 +447,9 @@ final class Excuses {
                         .anyMatch(name -> it.at(name).expected().equals("none"));
         boolean hasLeftExhausted =
                 it.isAt("CONSUMER.DELETE|^expire.*inactive|filter_subject") && it.follows("max_deliver':\\d.*" + DUE);
-        return isAhead || isOlderWithoutAcks || hasLeftExhausted;
+        boolean hasSelectedAgain =
+                it.isAt("RESET") && it.setting("deliver_policy").equals("last_per_subject");
+        return isAhead || isRefiltered || hasSelectedAgain || isOlderWithoutAcks || hasLeftExhausted;
     }
 
     private static boolean hasKeptUnclaimedMessage(Mismatch it) {
@@ -393,6 +459,17 @@ final class Excuses {
         return !it.isLower()
                 && it.at("stream/config/retention").actual().equals("interest")
                 && (it.follows(updated + ".*deliver_policy':'last") || (it.follows(updated) && it.follows(moved)));
+    }
+
+    /** After a purge, an ack floor of nats-server has passed a pending message, so the ack of another consumer removes that message. */
+    private static boolean hasKeptUnacknowledgedMessage(Mismatch it) {
+        return !it.isLower()
+                && it.isAt("^ack")
+                && it.follows(PURGE)
+                && it.at("stream/config/retention").actual().equals("interest")
+                && namesOf(it, "consumer/./ack_floor/stream_seq")
+                        .map(it::at)
+                        .anyMatch(floor -> floor.isLower() && floor.counter("num_ack_pending") > 0);
     }
 
     private static Stream<String> namesOf(Mismatch it, String pattern) {
