@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
 import io.nats.client.api.External;
 import io.nats.client.api.Source;
@@ -15,6 +16,7 @@ import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TcpProxy;
+import io.stanchion.testkit.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Test;
 /** A link on which one message takes longer than the write deadline, the PINGs, and the heartbeats of a source. */
 @InSuite(Suite.LINKS)
 class SlowLinksIT {
+    private static final JetStreamOptions PATIENT =
+            JetStreamOptions.builder().requestTimeout(Timeouts.TIMEOUT).build();
     private static final String SETTINGS =
             "max_payload: 4MB, write_deadline: \"3s\", ping_interval: \"1s\", ping_max: 3, jetstream { domain: %s }\n";
 
@@ -41,17 +45,17 @@ class SlowLinksIT {
                 Connection writer =
                         Nats.connect("nats://127.0.0.1:" + site.awaitLeader().clientPort())) {
             network.throttle(300_000);
-            writer.jetStreamManagement()
+            writer.jetStreamManagement(PATIENT)
                     .addStream(StreamConfiguration.builder().name("S").build());
             for (int bytes : List.of(1_000_000, 4_000_000, 1_000_000)) {
-                writer.jetStream().publish("S", new byte[bytes]);
+                writer.jetStream(PATIENT).publish("S", new byte[bytes]);
             }
 
             Source origin = Source.builder()
                     .sourceName("S")
                     .external(External.builder().api("$JS.site.API").build())
                     .build();
-            reader.jetStreamManagement()
+            reader.jetStreamManagement(PATIENT)
                     .addStream(StreamConfiguration.builder()
                             .name("COPY")
                             .sources(origin)
