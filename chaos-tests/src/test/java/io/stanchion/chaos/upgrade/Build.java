@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 record Build(String name, Path launcher, Path jars) {
     /** The commit from which the suite upgrades. CONTRIBUTING.md says when it may move forward. */
-    private static final String BASELINE = "0106c566c44e77bb2d7c3cc508b721956b63daac";
+    private static final String BASELINE = "18f99568cfbf299b26f3ce341c41007ed7ec625f";
 
     /** The build may have to download the dependencies of its time. */
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
