@@ -45,6 +45,11 @@ interface BatchPart {
     /** The command was not applied, and never will be. */
     void refuse(Refusal reason);
 
+    /** Whether a client loses a message or a request if this part is refused. A chunk does not count, because its message is refused too. */
+    default boolean isClientRequest() {
+        return true;
+    }
+
     /** A chunk of a large message. It is copied into the batch, and not kept. */
     final class OfChunk implements BatchPart {
         private CommandProto command;
@@ -70,6 +75,11 @@ interface BatchPart {
 
         @Override
         public void refuse(Refusal reason) {}
+
+        @Override
+        public boolean isClientRequest() {
+            return false;
+        }
     }
 
     /** A command that arrived complete. */
@@ -92,6 +102,11 @@ interface BatchPart {
         @Override
         public void refuse(Refusal reason) {
             item.refuse(reason);
+        }
+
+        @Override
+        public boolean isClientRequest() {
+            return item.isClientRequest();
         }
     }
 }

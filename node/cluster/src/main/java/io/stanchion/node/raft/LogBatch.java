@@ -290,6 +290,14 @@ final class LogBatch {
         for (int i = 0; i < Math.min(replies.size(), accounts.size()); i++) {
             refusals.onReply(accounts.get(i), replies.get(i));
         }
+        Refusal refusal = noOpRefusal;
+        if (refusal != null && replies.isEmpty()) {
+            for (int i = 0; i < accounts.size(); i++) {
+                if (parts.get(i).isClientRequest()) {
+                    refusals.onRefusal(accounts.get(i), refusal);
+                }
+            }
+        }
     }
 
     /** Passes each part its reply. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.proto.command.ReplyProto;
@@ -136,6 +137,21 @@ class RetryAndTimeoutTest extends LogFixture {
                 .as("in a batch, so the machine decides in the end")
                 .allSatisfy(item -> assertThat(item.answers).hasSize(1));
         assertThat(log.bufferedBytes()).isZero();
+    }
+
+    @Test
+    void shouldCountTheRefusalOfABatchThatHasWaitedTooLong() {
+        TestPublication numbered = publishWithoutLeader(1).get(0);
+        passWithoutLeader(26 * SECOND);
+        assertThat(limitCounters.count(Limit.LEADER_WAIT)).isZero();
+
+        leader.isKnown = true;
+        pass(20 * MILLI);
+        leader.open().forEach(ManualBatchSubmitter.Attempt::applyAndAnswer);
+        turn();
+
+        assertThat(numbered.answers).containsExactly("node is not the leader");
+        assertThat(limitCounters.count(Limit.LEADER_WAIT)).isOne();
     }
 
     @Test
