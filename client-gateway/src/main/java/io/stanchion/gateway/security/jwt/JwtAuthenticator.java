@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class JwtAuthenticator implements JwtVerifier {
     private final TrustedOperators trustedOperators;
     private final AccountJwtCache accounts;
+    private final Set<String> preloaded;
     private final InstantSource clock;
     private final String defaultSentinel;
     private final List<String> serverTags;
@@ -91,6 +93,9 @@ public final class JwtAuthenticator implements JwtVerifier {
         this.serverTags = serverTags;
         this.trustedOperators = trustedOperators;
         this.accounts = accounts;
+        this.preloaded = accounts.all().stream()
+                .map(account -> account.head().subject())
+                .collect(Collectors.toUnmodifiableSet());
         this.clock = clock;
     }
 
@@ -100,6 +105,11 @@ public final class JwtAuthenticator implements JwtVerifier {
 
     public AccountJwtCache accounts() {
         return accounts;
+    }
+
+    /** The public keys of the accounts that this authenticator was built with: those of {@code resolver_preload}. */
+    public Set<String> preloaded() {
+        return preloaded;
     }
 
     /** From now on, logins to an account without a valid JWT ask this source. */

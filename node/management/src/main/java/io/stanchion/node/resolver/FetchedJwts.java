@@ -56,7 +56,6 @@ final class FetchedJwts implements AutoCloseable {
     /** By account key: the consecutive refreshes in which the linked servers did not have it. */
     private final Map<String, Integer> misses = new HashMap<>();
 
-    private Set<String> preloaded;
     private long tokenBytes;
     private boolean isClosed;
 
@@ -68,7 +67,6 @@ final class FetchedJwts implements AutoCloseable {
         this.jwtAuthenticator = jwtAuthenticator;
         this.tokenBytesMax = tokenBytesMax;
         this.limitCounters = limitCounters;
-        this.preloaded = Set.copyOf(keysOf(jwtAuthenticator));
     }
 
     /** Reads the directory, creating it if necessary. */
@@ -125,11 +123,7 @@ final class FetchedJwts implements AutoCloseable {
 
     /** The public keys of all accounts with a JWT in force. */
     List<String> keys() {
-        return keysOf(jwtAuthenticator);
-    }
-
-    private static List<String> keysOf(JwtAuthenticator authenticator) {
-        return authenticator.accounts().all().stream()
+        return jwtAuthenticator.accounts().all().stream()
                 .map(account -> account.head().subject())
                 .toList();
     }
@@ -246,7 +240,7 @@ final class FetchedJwts implements AutoCloseable {
         String key = account.head().subject();
         lock.lock();
         try {
-            if (!preloaded.contains(key) && misses.merge(key, 1, Integer::sum) >= MISSES_MAX) {
+            if (!jwtAuthenticator.preloaded().contains(key) && misses.merge(key, 1, Integer::sum) >= MISSES_MAX) {
                 misses.remove(key);
                 remove(key, account.head().issuedAt());
             }
@@ -286,8 +280,7 @@ final class FetchedJwts implements AutoCloseable {
         lock.lock();
         try {
             Set<String> issuers = changed.trustedOperators().issuers();
-            preloaded = Set.copyOf(keysOf(changed));
-            unconfirmed.removeAll(preloaded);
+            unconfirmed.removeAll(changed.preloaded());
             fetched.values().stream()
                     .filter(account -> issuers.contains(account.head().issuer()))
                     .forEach(changed.accounts()::put);

@@ -70,10 +70,12 @@ class UrlResolverTest {
         timers.shutdownNow();
     }
 
-    private JwtAuthenticator newAuthenticator() throws JwtException {
+    private JwtAuthenticator newAuthenticator(AccountJwt... preloaded) throws JwtException {
         TrustedOperators trusted =
                 TrustedOperators.of(List.of(OperatorJwt.decode(operator.operatorJwt(""))), "", Set.of());
-        return new JwtAuthenticator(trusted, new AccountJwtCache(), Clock.systemUTC());
+        AccountJwtCache accounts = new AccountJwtCache();
+        List.of(preloaded).forEach(accounts::put);
+        return new JwtAuthenticator(trusted, accounts, Clock.systemUTC());
     }
 
     private JwtAuthenticator startNode(String name, Duration refreshInterval) throws Exception {
@@ -251,8 +253,7 @@ class UrlResolverTest {
         FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator(), MemoryPlan.ofWholeHeap());
         jwts.save(jwts.read(operator.accountJwt(200, "")));
         jwts.onUnknown(key);
-        JwtAuthenticator restarted = newAuthenticator();
-        restarted.accounts().put(AccountJwt.decode(operator.accountJwt(100, "")));
+        JwtAuthenticator restarted = newAuthenticator(AccountJwt.decode(operator.accountJwt(100, "")));
 
         FetchedJwts.open(directory, restarted, MemoryPlan.ofWholeHeap()).onUnknown(key);
 
@@ -276,11 +277,25 @@ class UrlResolverTest {
     }
 
     @Test
+    void shouldStillRemoveACachedAccountAfterAReloadWasRolledBack() throws Exception {
+        JwtAuthenticator live = newAuthenticator();
+        FetchedJwts jwts = FetchedJwts.open(directory, live, MemoryPlan.ofWholeHeap());
+        AccountJwt account = jwts.read(operator.accountJwt());
+        jwts.save(account);
+        jwts.change(newAuthenticator());
+        jwts.change(live);
+
+        for (int i = 0; i < FetchedJwts.MISSES_MAX; i++) {
+            jwts.onMiss(account);
+        }
+
+        assertThat(jwts.find(key)).isNull();
+    }
+
+    @Test
     void shouldKeepAPreloadedAccountThatTheLinkedServersLack() throws Exception {
         AccountJwt account = AccountJwt.decode(operator.accountJwt());
-        JwtAuthenticator preloaded = newAuthenticator();
-        preloaded.accounts().put(account);
-        FetchedJwts jwts = FetchedJwts.open(directory, preloaded, MemoryPlan.ofWholeHeap());
+        FetchedJwts jwts = FetchedJwts.open(directory, newAuthenticator(account), MemoryPlan.ofWholeHeap());
         jwts.save(account);
 
         for (int i = 0; i < FetchedJwts.MISSES_MAX; i++) {
