@@ -40,4 +40,9 @@ abstract class AppendCommandBuilder<M extends AppendableMessage> implements Batc
     public final void refuse(Refusal reason) {
         publications.forEach(publication -> publication.onRefused(reason));
     }
+
+    @Override
+    public int clientRequests() {
+        return publications.size();
+    }
 }

@@ -45,9 +45,9 @@ interface BatchPart {
     /** The command was not applied, and never will be. */
     void refuse(Refusal reason);
 
-    /** Whether a client loses a message or a request if this part is refused. A chunk does not count, because its message is refused too. */
-    default boolean isClientRequest() {
-        return true;
+    /** The messages and requests that clients lose if this part is refused. A chunk does not count, because its message is refused too. */
+    default int clientRequests() {
+        return 1;
     }
 
     /** A chunk of a large message. It is copied into the batch, and not kept. */
@@ -77,8 +77,8 @@ interface BatchPart {
         public void refuse(Refusal reason) {}
 
         @Override
-        public boolean isClientRequest() {
-            return false;
+        public int clientRequests() {
+            return 0;
         }
     }
 
@@ -105,8 +105,8 @@ interface BatchPart {
         }
 
         @Override
-        public boolean isClientRequest() {
-            return item.isClientRequest();
+        public int clientRequests() {
+            return item.isClientRequest() ? 1 : 0;
         }
     }
 }

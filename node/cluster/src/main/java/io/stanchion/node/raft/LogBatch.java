@@ -293,7 +293,7 @@ final class LogBatch {
         Refusal refusal = noOpRefusal;
         if (refusal != null && replies.isEmpty()) {
             for (int i = 0; i < accounts.size(); i++) {
-                if (parts.get(i).isClientRequest()) {
+                for (int request = 0; request < parts.get(i).clientRequests(); request++) {
                     refusals.onRefusal(accounts.get(i), refusal);
                 }
             }
