@@ -58,6 +58,9 @@ public final class AccountSubscriptions {
 
     private volatile List<ImportedStream> streams = List.of();
 
+    /** The few of {@link #streams} that can bring copies of MQTT messages. Each imported MQTT delivery searches them. */
+    private volatile List<ImportedStream> streamsOfMqttCopies = List.of();
+
     public AccountSubscriptions(String account, Router router, ClientMemoryQuota memory) {
         this.router = router;
         this.memory = memory;
@@ -156,8 +159,14 @@ public final class AccountSubscriptions {
         return streams;
     }
 
+    List<ImportedStream> streamsOfMqttCopies() {
+        return streamsOfMqttCopies;
+    }
+
     /** @param changed has the same object as before for an import that has not changed */
     void setStreams(List<ImportedStream> changed) {
+        streamsOfMqttCopies =
+                changed.stream().filter(ImportedStream::canBringMqttCopies).toList();
         streams = changed;
         renew(internal);
     }

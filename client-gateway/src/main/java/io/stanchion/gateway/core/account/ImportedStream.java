@@ -117,12 +117,18 @@ final class ImportedStream {
         return !target.isToken('*', 0, end) && !target.isToken('>', 0, end);
     }
 
+    boolean canBringMqttCopies() {
+        return Subject.of(MqttLinkSubjects.MESSAGES + ">")
+                        .intersect(definition.mapping().target())
+                != null;
+    }
+
     /** Whether an import of this account brings the copy of an MQTT message too, for the same local subject. */
     @SuppressWarnings("ReferenceEquality") // each account has one router
     boolean bringsMqttCopyOf(Subject exported) {
         Subject copy = Subject.of(MqttLinkSubjects.MESSAGES.toString() + exported);
         Subject local = Subject.of(MqttLinkSubjects.MESSAGES.toString() + localSubject(exported));
-        return importer.subscriptions().streams().stream()
+        return importer.subscriptions().streamsOfMqttCopies().stream()
                 .anyMatch(other -> other.exporter == exporter && Objects.equals(copy, other.exportedPattern(local)));
     }
 
