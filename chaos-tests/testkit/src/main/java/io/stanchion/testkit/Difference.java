@@ -653,8 +653,8 @@ public enum Difference {
     MQTT_OVER_LINKS(
             Area.MQTT,
             "Shares sessions between the clusters of a super-cluster, and can keep them in the `js_domain` of another server.",
-            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A device that changes its cluster starts without its subscriptions and backlog, and the node logs that. A leaf node with MQTT does not start without its own JetStream.",
-            "A session is stored through the log of its cluster."),
+            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A device that changes its cluster starts without its subscriptions and backlog, and gets them only when it returns. A change during a QoS 2 exchange can lose a later message. The node warns at startup. A leaf node with MQTT does not start without its own JetStream.",
+            "A session is stored through the log of its cluster. Clusters share no log that could decide which of them has a session."),
     MQTT_LINK_SUBJECTS(
             Area.MQTT,
             "Treats the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>` like other messages, so they can carry denied subjects.",

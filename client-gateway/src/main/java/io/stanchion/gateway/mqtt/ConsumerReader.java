@@ -73,6 +73,8 @@ final class ConsumerReader {
 
     private enum State {
         NEW,
+        /** The user may not have the subscription. The consumer keeps its messages. */
+        SUSPENDED,
         READING,
         RESTARTING,
         CLOSED
@@ -125,11 +127,21 @@ final class ConsumerReader {
         return context.store.putConsumer(config, recipient, action);
     }
 
-    /** Starts reading a consumer that has delivered nothing. Has no effect later. */
+    void suspend() {
+        state = State.SUSPENDED;
+    }
+
+    boolean isSuspended() {
+        return state == State.SUSPENDED;
+    }
+
+    /** Starts reading a consumer that has delivered nothing, or is suspended. Has no effect later. */
     void start() {
         if (state == State.NEW) {
             state = State.READING;
             listen();
+        } else if (isSuspended()) {
+            restart();
         }
     }
 

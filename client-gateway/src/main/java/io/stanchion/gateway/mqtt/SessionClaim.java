@@ -135,8 +135,11 @@ public final class SessionClaim {
             case LATER -> context.client.close(SessionException.outOfMemory());
             case NEVER -> {
                 context.client.warn(
-                        "another user has a session with the client ID " + GoQuote.quote(request.clientId)
-                                + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
+                        shared.record().getImported()
+                                ? "the imported session of the client ID " + GoQuote.quote(request.clientId)
+                                        + " has subscriptions beyond the permissions or limits of this user, who gets a separate session; if the user is its owner, first end the separate session by connecting once with a clean session, and then allow the subscriptions"
+                                : "another user has a session with the client ID " + GoQuote.quote(request.clientId)
+                                        + ", so this user gets a separate one; to take a session over, a user needs its ID in client_ids, and limits that allow its subscriptions");
                 onFound(separate);
             }
         }
@@ -155,7 +158,7 @@ public final class SessionClaim {
         return !client.login().isRestricted() || (assigned != null && assigned.assignClientId(request.clientId));
     }
 
-    /** An imported session has no user yet. A user who may not have all its subscriptions cannot have made them, and would delete their backlog. */
+    /** An imported session has no user yet. A user who may not have all its subscriptions is unlikely to have made them, and would lock out their owner. */
     private boolean mayAdopt(SessionRecord record) {
         SubjectRules rules = context.client.publisher().permissions().subscribe();
         return record.getImported()

@@ -137,7 +137,9 @@ public final class SessionSubscriptions {
                 ConsumerReader reader = each.reader;
                 if (reader != null) {
                     consumers.add(reader.number);
-                    context.execute(reader::restart);
+                    if (!reader.isSuspended()) {
+                        context.execute(reader::restart);
+                    }
                 }
             }
             outbound.resume(consumers, retained);
@@ -145,9 +147,15 @@ public final class SessionSubscriptions {
         });
     }
 
+    /** A denied subscription stays in the session. Otherwise a mistake in the permissions would delete its backlog. */
     private CompletableFuture<?> restore(MqttSubscription subscription) {
         if (!context.client.maySubscribe(subscription.pattern)) {
-            return remove(subscription);
+            if (subscription.reader != null) {
+                subscription.reader.suspend();
+                context.client.warn(
+                        "the session has a subscription that this user may not have, and its backlog grows; permit the filter and reconnect, or unsubscribe");
+            }
+            return OrderedActions.NOW;
         } else if (!tryListen(subscription)) {
             return CompletableFuture.failedFuture(SessionException.outOfMemory());
         }
@@ -227,6 +235,8 @@ public final class SessionSubscriptions {
         if (request.qos > 0 && subscription.reader == null) {
             subscription.reader = new ConsumerReader(context, outbound, subscription, identity, ++lastConsumer, 0);
             withNewConsumer.add(subscription);
+        } else if (request.qos > 0 && requireNonNull(subscription.reader).isSuspended()) {
+            return requireNonNull(subscription.reader).put(clientId); // the consumer may have expired
         }
         return request.qos == 0 ? deleteConsumer(subscription) : OrderedActions.NOW;
     }

@@ -4,6 +4,7 @@ import static io.stanchion.testkit.RawMqttClient.CLEAN;
 import static io.stanchion.testkit.RawMqttClient.DUP;
 import static io.stanchion.testkit.RawMqttClient.LOGIN;
 import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
+import static io.stanchion.testkit.RawMqttClient.PUBACK;
 import static io.stanchion.testkit.RawMqttClient.PUBREC;
 import static io.stanchion.testkit.RawMqttClient.RETAIN;
 import static io.stanchion.testkit.RawMqttClient.WILL;
@@ -27,6 +28,7 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -88,6 +90,40 @@ class MqttOperationsIT extends MqttTestBase {
             publish(added, "a/after", "x", 0);
             publish(added, "a/before", "x", 0);
             reader.expect("a/before=x q1");
+        }
+    }
+
+    @Test
+    void shouldKeepTheBacklogOfADeniedSubscriptionUntilItIsPermittedAgain() throws Exception {
+        String users = """
+                no_auth_user: u
+                authorization { timeout: 60, users: [{user: u, password: p, permissions: {subscribe: {deny: nothing}}}] }
+                """;
+        try (TestCluster cluster = TestCluster.startWith(SETTINGS + users, 1)) {
+            TestNode node = cluster.awaitLeader();
+            int port = portOf(node);
+            RawMqttClient device = connect(port, PERSISTENT, "device");
+            for (String filter : List.of("a", "b", "marker")) {
+                subscribed(device, filter, 1);
+            }
+            RawMqttClient writer = connect(port, CLEAN, "");
+            publish(writer, "a", "sent", 0);
+            device.expect("a=sent q1");
+            device.disconnect();
+            publish(writer, "b", "waiting", 0);
+
+            node.reload(text -> text.replace("deny: nothing", "deny: [a, b]"));
+            device = resume(port, "device");
+            device.subscribe("a", 1).expect("SUBACK 1 80");
+            publish(writer, "a", "later", 0);
+            publish(writer, "marker", "x", 0);
+            device.send(PUBACK, device.expect("marker=x q1"));
+
+            node.reload(text -> text.replace("deny: [a, b]", "deny: nothing"));
+            subscribed(device, "a", 1);
+            device.send(PUBACK, device.expect("a=sent q1 dup"));
+            device.send(PUBACK, device.expect("a=later q1")).disconnect();
+            resume(port, "device").expect("b=waiting q1");
         }
     }
 

@@ -86,6 +86,29 @@ class MqttOverLinksIT extends MqttTestBase {
     }
 
     @Test
+    void shouldDeliverTheBacklogWhenADeviceReturnsFromAnotherCluster() throws Exception {
+        LinkKind kind = LinkKind.SUPER_CLUSTER;
+        try (TestCluster near = startNear(kind, 3)) {
+            int home = portOf(near.awaitFollower());
+            subscribed(connect(home, PERSISTENT, "device"), "a", 1).disconnect();
+            publish(connect(home, CLEAN, ""), "a", "before", 0);
+            try (TestCluster far = TestCluster.startWith(inDomain("far") + farSide(kind), 1, NO_STREAMING)) {
+                int away = portOf(far.awaitLeader());
+                awaitPath(away, home);
+                RawMqttClient visitor = subscribed(connect(away, PERSISTENT, "device"), "a", 1);
+                RawMqttClient witness = subscribed(connect(home, CLEAN, ""), "a", 1);
+                publish(connect(away, CLEAN, ""), "a", "meanwhile", 0);
+                visitor.send(PUBACK, visitor.expect("a=meanwhile q1")).disconnect();
+                witness.expect("a=meanwhile q1");
+            }
+
+            RawMqttClient device = resume(home, "device");
+            device.expect("a=before q1");
+            device.expect("a=meanwhile q1");
+        }
+    }
+
+    @Test
     void shouldRetainBeforeTheFirstClientAndKeepDeniedTopicsFromTheLink() throws Exception {
         String remote = farSide(LinkKind.HUB).replace("{ urls", "{ deny_exports: out, deny_imports: in, urls");
         try (TestCluster near = startNear(LinkKind.HUB, 1);

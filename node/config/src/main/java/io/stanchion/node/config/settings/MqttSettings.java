@@ -104,7 +104,7 @@ final class MqttSettings {
         if (SuperClusterSettings.areOn(values)) {
             errors.warn(
                     values.locationOf(PORT),
-                    "mqtt: a session does not move between the clusters of a super-cluster; give each device the addresses of one cluster");
+                    "mqtt: a session does not move between the clusters of a super-cluster, so a device that changes its cluster misses its subscriptions and its backlog until it returns, and can lose a QoS 2 message; give each device the addresses of one cluster");
         }
         String domain = values.get(DOMAIN);
         if (!JetStreamBlock.isOn(values)) {

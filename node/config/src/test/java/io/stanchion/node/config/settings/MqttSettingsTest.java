@@ -36,6 +36,24 @@ class MqttSettingsTest {
         assertThat(requireNonNull(mqtt.authenticator()).isRequired()).isTrue();
     }
 
+    @Test
+    void shouldWarnThatSessionsStayInOneClusterOfASuperCluster() throws Exception {
+        String text = "jetstream { domain: east }, mqtt { port: 1883 }, gateway { name: east, port: 7222 }";
+
+        assertThat(ConfigFile.in(directory).load(text).report().warnings())
+                .anyMatch(warning -> warning.contains("a session does not move"));
+    }
+
+    @Test
+    void shouldTellALeafNodeToKeepItsOwnSessions() {
+        String text = "mqtt { port: 1883, js_domain: hub }, leafnodes { remotes: [{ url: 'nats://127.0.0.1:7422' }] }";
+
+        assertThat(ConfigFile.in(directory).problems(text))
+                .singleElement()
+                .asString()
+                .contains("add jetstream {} with a domain of its own");
+    }
+
     @ParameterizedTest
     @CsvSource({"js_domain: other,another domain", "no_auth_user: nobody,no such user"})
     void shouldRefuse(String setting, String reason) {
