@@ -223,8 +223,6 @@ cluster {
 {{- fail "mqtt keeps its sessions in streams; set nats.jetstream.enabled" -}}
 {{- else if and .Values.websocket.enabled (not (or .Values.websocket.tls .Values.websocket.noTLS)) -}}
 {{- fail "websocket needs a certificate; set websocket.tls, or websocket.noTLS if a proxy in front has TLS" -}}
-{{- else if and $gateway.enabled .Values.leafnodes.remotes -}}
-{{- fail "leafnodes.remotes cannot be combined with gateway.enabled; let the other side dial, with leafnodes.enabled" -}}
 {{- else if and $routes.enabled (include "stan.standbys" .) -}}
 {{- fail "routes cannot be combined with store.ft.group; use leafnodes.remotes" -}}
 {{- else if and $routes.enabled $gateway.enabled (ne $routes.name $gateway.name) -}}

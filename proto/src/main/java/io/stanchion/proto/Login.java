@@ -13,11 +13,10 @@ public record Login(String user, boolean isRestricted) {
     /** A client of another account, or one that has yet to log in. It owns nothing. */
     public static final Login FOREIGN = new Login("", true);
 
-    /** The subscribers behind a leaf remote with {@code deny_imports}. Such a link has no user. */
-    public static final Login REMOTE = new Login("(leaf remote)", false);
-
-    /** As a recipient, includes only {@link #REMOTE}. */
-    public static final Login REMOTE_ONLY = new Login(REMOTE.user(), true);
+    /** The subscribers behind one leaf remote with {@code deny_imports}. Such a link has no user. */
+    public static Login ofRemote(String id) {
+        return new Login("(leaf remote " + id + ")", false);
+    }
 
     /** Like the constructor, but allocates nothing for a client without a login. */
     public static Login of(String user, boolean isRestricted) {

@@ -706,11 +706,11 @@ public enum Difference {
             "Accepts any set of links with `hub: true`.",
             "Keeps [one link to each spoke server](leaf-nodes.md#a-hub-that-dials), named after the cluster. As a spoke, refuses a hub without a link to the node that serves the other hubs of the account.",
             "A second link would duplicate messages, and the messages of such a hub would reach no stream."),
-    HUB_AND_GATEWAYS(
+    GATEWAY_INTEREST_AT_HUB(
             Area.LINKS,
-            "Can be a spoke and have gateways. Tells the hub only the subscriptions behind gateways that exist when the link opens, but passes on all messages that it receives.",
-            "With gateways, refuses to start with a remote that lacks `hub: true`, and refuses a hub that dials.",
-            "Forwarding between a hub and a gateway is not implemented, and an application can depend on it."),
+            "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Each server passes on what it receives, also in a cycle.",
+            "[Keeps the hub up to date](leaf-nodes.md#a-spoke-with-gateways), and passes each message on once. While another cluster also reaches that hub, passes nothing between the hub and the gateways, and warns.",
+            "Delivery must not depend on the order of connections, and messages must not repeat or circulate."),
     LINK_COMPRESSION(
             Area.LINKS,
             "Compresses leaf links and routes, and has a pool of routes to each server.",
@@ -724,12 +724,12 @@ public enum Difference {
     DELIVERY_TO_DENIED_IMPORT(
             Area.LINKS,
             "Sends to all subscribers of a deliver subject or reply subject that a hub has named, also if it is in `deny_imports`.",
-            "Sends only over that remote. If several remotes of the account have `deny_imports`, sends to nobody, and warns at the start.",
+            "Sends only over that remote, which it [recognizes by its addresses](jetstream.md#links).",
             "A hub must not publish to a denied subject through JetStream."),
     LEAF_STORED_SUBJECT(
             Area.LINKS,
             "Shows every receiver the stored subject of a JetStream delivery, also if the leaf link may not publish to that subject.",
-            "Shows it, unchecked, to the subscribers of the deliver subject or inbox, to mirrors and to sources. [Wildcard subscribers and streams](leaf-nodes.md#permissions) that match it see the deliver subject instead. Drops such a delivery, and warns, if it goes neither to an inbox nor to a literal subscription.",
+            "Shows it, unchecked, to the subscribers of the deliver subject or inbox, to mirrors and to sources. [Other wildcard subscribers, and streams](leaf-nodes.md#permissions) that listen on it or by a wildcard, see the deliver subject instead. Drops such a delivery, and warns, if it goes neither to an inbox nor to a literal subscription.",
             "A link could forge a publish to a denied subject."),
     LEAF_AFTER_RELOAD(
             Area.LINKS,

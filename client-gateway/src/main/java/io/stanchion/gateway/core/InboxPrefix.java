@@ -14,11 +14,15 @@ public final class InboxPrefix {
     /** Also stands for {@code _STAN.acks.}. */
     public static final String DEFAULT = "_INBOX.";
 
+    /** The start of the reply subjects that service imports generate. */
+    public static final String OF_IMPORTS = "_R_.";
+
     /** Longer prefixes are cut, because sessions and connections keep them in memory. */
     private static final int LENGTH_MAX = 64;
 
     private static final int HEX_DIGITS_MIN = 16;
     private static final Subject INBOXES = Subject.of(DEFAULT);
+    private static final Subject IMPORT_REPLIES = Subject.of(OF_IMPORTS);
     private static final Subject PUB_ACKS = Subject.of("_STAN.acks.");
 
     private InboxPrefix() {}
@@ -37,6 +41,11 @@ public final class InboxPrefix {
             from = to + 1;
         }
         return null;
+    }
+
+    /** Whether a client library or a service import may have generated this subject or pattern for replies. */
+    public static boolean isInbox(Subject subject) {
+        return subject.startsWith(IMPORT_REPLIES) || of(subject) != null;
     }
 
     private static boolean hasOnlyDigits(Subject inbox, int from, int to, int radix) {

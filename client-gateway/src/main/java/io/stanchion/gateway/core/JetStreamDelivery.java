@@ -34,8 +34,8 @@ public final class JetStreamDelivery {
     }
 
     /**
-     * Like {@link #forClient}, for one subscription. A subscriber to {@code orders.>} would take a delivery of {@code orders.paid} for a publish to
-     * that subject. If a link may not publish there, such a subscriber sees the deliver subject instead.
+     * Like {@link #forClient}, for one subscription. A wildcard subscriber would take a delivery of {@code orders.paid} for a publish to that
+     * subject. If a link may not publish there, such a subscriber sees the deliver subject instead, unless it listens to an inbox.
      */
     public static Message forSubscription(Message message, Subject pattern) {
         Subject reply = message.reply();
@@ -43,7 +43,9 @@ public final class JetStreamDelivery {
             return message;
         }
         Message shown = withoutSuffix(message, reply);
-        return message.sender() != null && pattern.matches(shown.subject()) && mayBeForged(message, shown.subject())
+        return message.sender() != null
+                        && mayBeForged(message, shown.subject())
+                        && (pattern.matches(shown.subject()) || !(pattern.isLiteral() || InboxPrefix.isInbox(pattern)))
                 ? shown.withSubjects(message.subject(), shown.reply())
                 : shown;
     }

@@ -1,5 +1,7 @@
 package io.stanchion.gateway.core;
 
+import io.stanchion.proto.Login;
+
 /**
  * A link to another NATS server, as the sender of all messages that come through it. No link tells which client has published a message, so the
  * rights of the link apply to all clients behind it. Thread-safe.
@@ -13,6 +15,9 @@ public interface LinkAsSender extends PublishingClient {
 
     /** Whether another node may have taken over without the knowledge of this one. Services that the log does not fence must not answer then. */
     boolean mayBeReplaced();
+
+    /** The login of the subscribers behind the link. It differs from {@link #login} for {@link Login#ofRemote some remotes}. */
+    Login subscriberLogin();
 
     /** Identifies the server behind the link. The value is the same on all nodes, and after a reconnect. */
     int serverKey();

@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.flow.Backpressure;
@@ -14,6 +15,7 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.limit.IsolatedFaults.Unit;
+import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.command.CommandProto;
@@ -189,6 +191,11 @@ final class ApiCall {
     /** Empty if the subject has none. */
     private String argument(int index) {
         return index < match.arguments().size() ? match.arguments().get(index) : "";
+    }
+
+    /** See {@link SubjectAuthorizer#recipient}. */
+    AuthorizedRecipient recipient(Permissions checked, Subject subject) {
+        return SubjectAuthorizer.recipient(login, link, checked, subject);
     }
 
     Login login() {

@@ -185,7 +185,6 @@ final class ConsumerApi {
                 || !call.login().isRestricted()
                 || SubjectAuthorizer.isInternal(deliverSubject)
                 || service.exposed().mayBeChannel(call.stream());
-        return SubjectAuthorizer.recipient(
-                call.login(), isChecked ? call.permissions() : Permissions.ALL, deliverSubject);
+        return call.recipient(isChecked ? call.permissions() : Permissions.ALL, deliverSubject);
     }
 }

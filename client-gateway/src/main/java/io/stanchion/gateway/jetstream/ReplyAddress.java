@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.netty.buffer.ByteBuf;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -41,7 +42,11 @@ public record ReplyAddress(
     private static ReplyAddress of(PublishingClient sender, Subject reply, @Nullable Router otherAccount) {
         return new ReplyAddress(
                 reply,
-                SubjectAuthorizer.recipient(sender.login(), SubjectAuthorizer.permissionsOf(sender), reply),
+                SubjectAuthorizer.recipient(
+                        sender.login(),
+                        sender instanceof LinkAsSender link ? link : null,
+                        SubjectAuthorizer.permissionsOf(sender),
+                        reply),
                 otherAccount);
     }
 

@@ -78,7 +78,7 @@ final class StreamBackup extends StreamTransfer {
         super(call);
         this.head = head;
         Subject subject = Subject.of(request.deliverSubject);
-        receiver = new ReplyAddress(subject, SubjectAuthorizer.recipient(call.login(), call.permissions(), subject));
+        receiver = new ReplyAddress(subject, call.recipient(call.permissions(), subject));
         chunkBytes = request.chunkSize == 0
                 ? CHUNK_BYTES_MAX
                 : Math.max(CHUNK_BYTES_MIN, Math.min(request.chunkSize, CHUNK_BYTES_MAX));

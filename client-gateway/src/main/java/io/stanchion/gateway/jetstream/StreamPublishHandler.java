@@ -214,7 +214,11 @@ final class StreamPublishHandler implements Subscriber, TraceAware {
 
     /** Another account or a link must not write to a subject of this stream, such as a key, to which it cannot publish. */
     private boolean bypassesPermissions(Message delivery, Subject original) {
-        return (delivery.sender() instanceof CrossAccountSender || JetStreamDelivery.mayBeForged(delivery, original))
+        boolean mayBeForged = JetStreamDelivery.mayBeForged(delivery, original);
+        if (mayBeForged && !config.getSubjectsList().contains(delivery.subject().toString())) {
+            return true; // a push consumer does not deliver to a wildcard
+        }
+        return (delivery.sender() instanceof CrossAccountSender || mayBeForged)
                 && (config.hasSubjectTransform()
                         || config.hasRepublish()
                         || config.getSourcesCount() > 0

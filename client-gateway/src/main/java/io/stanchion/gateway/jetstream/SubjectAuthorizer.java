@@ -1,6 +1,7 @@
 package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.CrossAccountSender;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
@@ -100,12 +101,13 @@ final class SubjectAuthorizer {
 
     /**
      * The recipient of the messages that JetStream sends to a subject that this user has named. A link to a hub has deny lists, but no user of
-     * its own. What it has sent to a denied subject only goes back over such a link.
+     * its own. What it has sent to a denied subject only goes back over the links of the same remote.
      */
-    static AuthorizedRecipient recipient(Login login, Permissions user, Subject subject) {
+    static AuthorizedRecipient recipient(Login login, @Nullable LinkAsSender link, Permissions user, Subject subject) {
         if (user.areAll() || user.publish().permits(subject)) {
             return AuthorizedRecipient.ofJetStream(login, false);
         }
-        return AuthorizedRecipient.ofJetStream(login.isRestricted() ? login : Login.REMOTE_ONLY, true);
+        Login receiver = link == null || login.isRestricted() ? login : link.subscriberLogin();
+        return AuthorizedRecipient.ofJetStream(new Login(receiver.user(), true), true);
     }
 }

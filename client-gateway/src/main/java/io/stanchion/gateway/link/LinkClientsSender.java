@@ -48,6 +48,11 @@ final class LinkClientsSender implements LinkAsSender {
     }
 
     @Override
+    public Login subscriberLogin() {
+        return attachment.accountLink.login();
+    }
+
+    @Override
     public long source() {
         return AddressLimitKey.of(link.link().ip()) ^ login.user().hashCode();
     }

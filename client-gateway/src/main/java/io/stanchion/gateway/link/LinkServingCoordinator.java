@@ -2,8 +2,10 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.link.status.LinkIdentity;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -105,26 +107,35 @@ public final class LinkServingCoordinator {
 
     /**
      * The number of open links in each group to which every node needs links of its own: hubs, routes and other clusters. For hubs that
-     * dial, a score: their users count first, and their clusters break ties.
+     * dial, a score.
      */
     public Map<LinkGroup, Integer> reach() {
         Map<LinkGroup, Integer> counts = new HashMap<>();
-        Map<LinkGroup, Map<String, Set<String>>> diallingHubs = new HashMap<>();
+        Map<LinkGroup, List<LinkIdentity>> diallingHubs = new HashMap<>();
         for (LinkServingState link : outbound) {
             if (link.isOfDiallingHub()) {
                 diallingHubs
-                        .computeIfAbsent(link.group(), group -> new HashMap<>())
-                        .computeIfAbsent(link.link().identity().user(), user -> new HashSet<>())
-                        .add(link.link().identity().cluster());
+                        .computeIfAbsent(link.group(), group -> new ArrayList<>())
+                        .add(link.link().identity());
             } else {
                 counts.merge(link.group(), 1, Integer::sum);
             }
         }
-        diallingHubs.forEach((group, clustersByUser) -> {
-            int hubs = clustersByUser.values().stream().mapToInt(Set::size).sum();
-            counts.put(group, (clustersByUser.size() - 1) * USER_WEIGHT + Math.min(hubs, USER_WEIGHT));
-        });
+        diallingHubs.forEach((group, hubs) -> counts.put(group, score(hubs)));
         return counts;
+    }
+
+    /** Users count first, and their clusters break ties. The lowest score displaces no serving node. */
+    private int score(List<LinkIdentity> hubs) {
+        if (reversedLinks.lacksServedHub(hubs.get(0).account(), hubs)) {
+            return 1;
+        }
+        long users = hubs.stream().map(LinkIdentity::user).distinct().count();
+        long clusters = hubs.stream()
+                .map(hub -> List.of(hub.user(), hub.cluster()))
+                .distinct()
+                .count();
+        return (int) ((users - 1) * USER_WEIGHT + Math.min(clusters, USER_WEIGHT));
     }
 
     long epochOf(LinkGroup group) {

@@ -59,15 +59,21 @@ public final class ReversedLinkGuard {
     }
 
     private String refusalOfHub(LinkIdentity hub, NavigableSet<String> served) {
-        if (!facts.ofAll(Topic.GATEWAY_URL).isEmpty()) {
-            return "a cluster with gateways cannot be a spoke; remove hub: true from the remote";
-        }
         boolean isUnserved = !isServedHere.test(LinkGroup.ofDiallingHubs(hub.account()))
                 && !firstWith(hash(hub.account()), served).isEmpty()
                 && !served.contains(hubFact(hub));
         return isUnserved
                 ? "this hub has no link to the node that serves the hubs of its account; give it a remote for each node, all with the same user"
                 : "";
+    }
+
+    /** Whether another node serves a hub of this account that has no link to this node. A takeover would then close the links of that hub. */
+    boolean lacksServedHub(String account, List<LinkIdentity> hubs) {
+        String prefix = hash(account);
+        Set<String> linked = hubs.stream().map(ReversedLinkGuard::hubFact).collect(toSet());
+        return !isServedHere.test(LinkGroup.ofDiallingHubs(account))
+                && facts.ofOthers(Topic.SERVED_HUB).stream()
+                        .anyMatch(hub -> hub.startsWith(prefix) && !linked.contains(hub));
     }
 
     void poll() {

@@ -265,13 +265,16 @@ class StreamImportsTest {
     @Test
     void shouldNotLetARestrictedLinkChooseASubjectOfTheStream() {
         js.hasStrictPermissions = false;
+        js.onStream("COPY", "in", "key");
 
-        for (String stored : List.of("t.a", "s.secret")) {
-            js.router.publish(message("s.in", PublishingClient.remote("edge", true))
-                    .withSubjects(Subject.of("s.in"), Subject.of("$JS.ACK.T.C.1.1.1.1.0@" + stored)));
+        for (String subject : List.of("in", "s.0000000000000000")) {
+            for (String stored : List.of("t.a", "key")) {
+                js.router.publish(message(subject, PublishingClient.remote("edge", true))
+                        .withSubjects(Subject.of(subject), Subject.of("$JS.ACK.T.C.1.1.1.1.0@" + stored)));
+            }
         }
 
-        assertThat(stored()).containsExactly("t.a", "s.in");
+        assertThat(stored()).containsExactly("t.a", "in", "s.0000000000000000", "s.0000000000000000");
     }
 
     /** Each overlaps all {@link #wideSubjects}. The account has memory for about 850 such pairs. */

@@ -228,6 +228,23 @@ class LinkServingCoordinatorTest {
     }
 
     @Test
+    void shouldNotOutrankTheServingNodeWithoutAllOfItsHubs() throws Exception {
+        LinkGroup group = LinkGroup.ofDiallingHubs("$G");
+        LinkIdentity honest = new LinkIdentity("1", "far", "far", "$G", "ann", false);
+        Peer hub = connectHub();
+        hub.connection.identify(honest);
+        NodeMetadata ofServingNode = new NodeMetadata();
+        new ReversedLinkGuard(Set.of(hub.link), ofServingNode, any -> true).poll();
+        connectHub().connection.identify(new LinkIdentity("1", "far", "other", "$G", "eve", false));
+        node.context.facts().setPeer("b", ofServingNode.own());
+        assertThat(serving.reach().get(group)).isGreaterThan(1);
+
+        hub.connection.identify(new LinkIdentity("1", "far", "far", "$G", "eve", false));
+
+        assertThat(serving.reach()).containsEntry(group, 1);
+    }
+
+    @Test
     void shouldCountTheLinksOfOneHubOnce() throws Exception {
         connectHub();
         connectHub();

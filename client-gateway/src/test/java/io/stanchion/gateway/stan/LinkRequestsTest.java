@@ -346,6 +346,11 @@ class LinkRequestsTest {
         }
 
         @Override
+        public Login subscriberLogin() {
+            return login();
+        }
+
+        @Override
         public long epoch() {
             return epoch;
         }

@@ -47,6 +47,11 @@ public final class AccountLink implements AutoCloseable {
         return account;
     }
 
+    /** See {@link RouterLink#login}. */
+    public Login login() {
+        return link.login();
+    }
+
     public HopKind kind() {
         return link.kind();
     }
@@ -124,6 +129,12 @@ public final class AccountLink implements AutoCloseable {
         link.setServiceMode(mode);
     }
 
+    /** See {@link RouterLink#setTransit}. */
+    public synchronized void setTransit(boolean isOn) {
+        link.setTransit(isOn);
+        imports.forEach(imported -> imported.setTransit(isOn));
+    }
+
     /** See {@link RouterLink#renewPath}. */
     public void renewPath() {
         link.renewPath();
@@ -170,6 +181,7 @@ public final class AccountLink implements AutoCloseable {
 
     private ImportedStreamLink subscribeTo(ImportedStream stream) {
         ImportedStreamLink imported = new ImportedStreamLink(stream, kind(), peer);
+        imported.setTransit(link.hasTransit());
         link.interest().forEach((key, weight) -> imported.onInterestChanged(key.pattern(), key.queueGroup(), weight));
         return imported;
     }

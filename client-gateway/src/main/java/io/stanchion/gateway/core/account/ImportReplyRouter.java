@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.account;
 
+import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportReplyRouter implements AutoCloseable {
     static final int OPEN_MAX = 100_000;
-    static final String PREFIX = "_R_.";
+    static final String PREFIX = InboxPrefix.OF_IMPORTS;
 
     private static final int PATH_BYTES = 32;
     private static final int RECIPIENT_BYTES = 96;
@@ -185,7 +186,7 @@ final class ImportReplyRouter implements AutoCloseable {
 
     /** An inbox without its requester is ordinary: the request has timed out. */
     private void reportIfWithheld(Subject reply, AuthorizedRecipient requester) {
-        if (!ReplyAuthorizer.isInbox(reply) && here.destination(reply, requester) == null && here.hasInterest(reply)) {
+        if (!InboxPrefix.isInbox(reply) && here.destination(reply, requester) == null && here.hasInterest(reply)) {
             here.limitCounters()
                     .record(
                             Limit.FORBIDDEN_SUBJECT,

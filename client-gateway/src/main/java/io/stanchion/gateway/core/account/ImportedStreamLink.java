@@ -58,6 +58,10 @@ final class ImportedStreamLink implements LinkPeer {
         inExporter.onInterest(exported, queueGroup, "", weight);
     }
 
+    void setTransit(boolean isOn) {
+        inExporter.setTransit(isOn);
+    }
+
     ImportedStream stream() {
         return stream;
     }

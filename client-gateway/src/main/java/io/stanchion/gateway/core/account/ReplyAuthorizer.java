@@ -41,11 +41,6 @@ public final class ReplyAuthorizer {
         return AuthorizedRecipient.ofJetStream(isReceived ? login : Login.FOREIGN, true);
     }
 
-    /** Whether a client library or a service import may have generated this subject for replies. */
-    public static boolean isInbox(Subject subject) {
-        return subject.startsWith(IMPORT_REPLIES) || InboxPrefix.of(subject) != null;
-    }
-
     /** The {@link Permissions} of a client of another node are unknown here. */
     private static boolean mayPublish(PublishingClient requester, Subject reply) {
         return requester instanceof PublishingClient.Remote

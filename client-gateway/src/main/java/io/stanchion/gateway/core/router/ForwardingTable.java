@@ -40,6 +40,21 @@ public final class ForwardingTable {
                 && !isSameSpokeCluster(message, subscription);
     }
 
+    /**
+     * The exception for a spoke with gateways. A hub may send a message to each node, so only the serving node passes it on. Another cluster
+     * sends it to one node.
+     *
+     * @param transitHubs the links to hubs that are not part of a cycle
+     */
+    static boolean allowsTransit(
+            IngressOrigin message, IngressOrigin subscription, Set<Long> transitHubs, boolean isServed) {
+        return message.hop() == HUB
+                ? isServed && subscription.hop() == SUPER_CLUSTER && transitHubs.contains(message.link())
+                : message.hop() == SUPER_CLUSTER
+                        && subscription.hop() == HUB
+                        && transitHubs.contains(subscription.link());
+    }
+
     private static boolean isSameLink(IngressOrigin one, IngressOrigin other) {
         return one.link() != 0 && one.link() == other.link() && !one.isRelayed() && !other.isRelayed();
     }

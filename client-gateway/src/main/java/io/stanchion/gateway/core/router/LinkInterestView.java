@@ -22,6 +22,9 @@ final class LinkInterestView {
     private final boolean hasServices;
     private final boolean hasStreaming;
 
+    /** Whether this is a link to a hub whose messages this node passes to the gateways. */
+    private final boolean reachesGateways;
+
     /** Announced without a subscription, because the other server cannot know where their messages go. */
     private final Set<Subject> mappingSources;
 
@@ -33,6 +36,7 @@ final class LinkInterestView {
             InterestFilter filter,
             LinkServingMode mode,
             boolean hasStreaming,
+            boolean hasTransit,
             Set<Subject> mappingSources) {
         this.link = link;
         this.isBySpoke = isBySpoke;
@@ -40,6 +44,7 @@ final class LinkInterestView {
         this.filter = filter;
         this.hasServices = mode != LinkServingMode.OFF;
         this.hasStreaming = hasStreaming;
+        this.reachesGateways = hasTransit && hasServices;
         this.mappingSources =
                 link.kind() == HopKind.LEAF || (link.kind() == HopKind.HUB && hasServices) ? mappingSources : Set.of();
     }
@@ -52,8 +57,10 @@ final class LinkInterestView {
         return mappingSources;
     }
 
-    LinkInterestView with(InterestFilter changedFilter, LinkServingMode mode, Set<Subject> changedSources) {
-        return new LinkInterestView(link, isBySpoke, listener, changedFilter, mode, hasStreaming, changedSources);
+    LinkInterestView with(
+            InterestFilter changedFilter, LinkServingMode mode, boolean hasTransit, Set<Subject> changedSources) {
+        return new LinkInterestView(
+                link, isBySpoke, listener, changedFilter, mode, hasStreaming, hasTransit, changedSources);
     }
 
     void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
@@ -105,9 +112,10 @@ final class LinkInterestView {
         return isAnnounced(pattern, group) ? weight(pattern, members, group, spoke) : 0;
     }
 
-    /** Only a leaf node needs interest to send a routed reply; other servers read the prefix. */
+    /** Only a leaf link needs interest to send a routed reply; other servers read the prefix. */
     private boolean isAnnounced(Subject pattern, @Nullable Subject group) {
-        if (RoutedReplyPrefix.isReserved(pattern) && (link.kind() != HopKind.LEAF || pattern.equals(Router.CLIENTS))) {
+        if (RoutedReplyPrefix.isReserved(pattern)
+                && ((link.kind() != HopKind.LEAF && !reachesGateways) || pattern.equals(Router.CLIENTS))) {
             return false;
         }
         return filter.allows(pattern, group);
@@ -124,6 +132,9 @@ final class LinkInterestView {
     }
 
     private int weight(Subject pattern, Members members, @Nullable Subject group, String spoke) {
+        if (isAnnouncedForTransit(pattern, members)) {
+            return 1;
+        }
         LinkQueueWeights linked =
                 group == null && filter.hidesOtherLinks(pattern) ? LinkQueueWeights.NONE : members.linked();
         long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
@@ -137,8 +148,20 @@ final class LinkInterestView {
         } else if (spoke.isEmpty()) {
             sum += reachable(members.local())
                     + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);
+            if (sum == 0 && reachesGateways && linked.hasOtherCluster()) { // a queue group prefers this cluster
+                sum = group != null && (members.inMesh() > 0 || linked.hasOtherServerOfCluster()) ? 0 : 1;
+            }
         }
         return (int) Math.min(sum, group == null || link.kind() == HopKind.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
+    }
+
+    /** The transit markers of this cluster go to the gateways, and those of other clusters go to the hubs. */
+    private boolean isAnnouncedForTransit(Subject pattern, Members members) {
+        return LoopMarker.isOfTransit(pattern)
+                && (link.kind() == HopKind.HUB
+                        ? members.linked().hasOtherCluster()
+                        : link.kind() == HopKind.SUPER_CLUSTER
+                                && members.local().size() + members.inMesh() > 0);
     }
 
     private long reachable(LocalInterestList subscriptions) {

@@ -59,6 +59,17 @@ final class LinkQueueWeights {
         return sum(leafLink, withoutLeafLinks);
     }
 
+    @SuppressWarnings("EnumOrdinal") // an index of HOPS
+    boolean hasOtherCluster() {
+        return total[HopKind.SUPER_CLUSTER.ordinal()] > 0;
+    }
+
+    /** Whether a member is behind a route, or behind a leaf link of another node. */
+    @SuppressWarnings("EnumOrdinal") // an index of HOPS
+    boolean hasOtherServerOfCluster() {
+        return total[HopKind.MESH.ordinal()] + total[HopKind.ROUTE.ordinal()] > 0;
+    }
+
     Set<String> spokeClusters() {
         return bySpokeCluster.keySet();
     }

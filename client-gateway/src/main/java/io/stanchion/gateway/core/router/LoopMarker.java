@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import io.stanchion.gateway.core.Subject;
+import java.util.UUID;
 
 /**
  * A subject {@code $LDS.<id>}, which a server announces on its leaf links to detect a loop. A server that receives its own marker closes
@@ -12,11 +13,21 @@ import io.stanchion.gateway.core.Subject;
 public final class LoopMarker {
     public static final String PREFIX = "$LDS.";
     private static final Subject START = Subject.of(PREFIX);
+    private static final Subject TRANSIT_START = Subject.of(PREFIX + "GW.");
 
     private LoopMarker() {}
 
     /** Whether this is the marker of any server. */
     public static boolean isMarker(Subject pattern) {
         return pattern.startsWith(START);
+    }
+
+    /** A marker that reveals a cycle through a hub and a gateway. It closes no link. */
+    public static Subject ofTransit(UUID id) {
+        return Subject.of(TRANSIT_START.toString() + id);
+    }
+
+    static boolean isOfTransit(Subject pattern) {
+        return pattern.startsWith(TRANSIT_START);
     }
 }

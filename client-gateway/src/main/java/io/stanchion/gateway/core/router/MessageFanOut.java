@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class MessageFanOut {
     private boolean reachesServices;
     private boolean reachesStreaming = true;
     private boolean reachesLinks;
+    private Set<Long> transitHubs = Set.of();
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
     private @Nullable MessageTrace trace;
@@ -99,6 +101,11 @@ final class MessageFanOut {
     void includeMesh() {
         reachesMesh = true;
         reachesLeavesOfPeers = true;
+    }
+
+    /** See {@link ForwardingTable#allowsTransit}. */
+    void includeTransit(Set<Long> hubs) {
+        transitHubs = hubs;
     }
 
     /** Keeps the message from the streaming service, even if the other services see it. */
@@ -265,6 +272,7 @@ final class MessageFanOut {
     private boolean isReachable(LinkInterest interest) {
         return reachesLinks
                 && (ForwardingTable.allows(origin, interest.origin())
+                        || ForwardingTable.allowsTransit(origin, interest.origin(), transitHubs, reachesServices)
                         || (reachesLeavesOfPeers && interest.origin().isRelayed()))
                 && interest.next().accepts(message);
     }

@@ -51,16 +51,21 @@ final class RoutedReplies {
         table.announceToMesh(RoutedReplyPrefix.patternOfServer(prefix), null, () -> 1);
     }
 
+    boolean hasOwnPrefix() {
+        return ownPrefix != null;
+    }
+
     /** The request as another cluster gets it. */
-    Message forOtherCluster(Message request) {
+    Message forOtherCluster(Message request, IngressOrigin origin) {
         Subject prefix = ownPrefix;
         Subject reply = request.reply();
-        return prefix == null || reply == null || RoutedReplyPrefix.isIn(reply) || !hasNewSubscription(reply)
+        return prefix == null || reply == null || RoutedReplyPrefix.isIn(reply) || !mayBeUnknown(reply, origin)
                 ? request
                 : request.withSubjects(request.subject(), RoutedReplyPrefix.add(prefix, reply));
     }
 
-    private boolean hasNewSubscription(Subject reply) {
+    /** Other clusters learn of a new subscription late, and never of a subscription behind a hub. */
+    private boolean mayBeUnknown(Subject reply, IngressOrigin origin) {
         long now = nanoTime.getAsLong();
         SubscriberSet interests = table.trie().match(reply);
         for (LocalInterest[] chunk : interests.plain().chunks()) {
@@ -71,7 +76,8 @@ final class RoutedReplies {
             }
         }
         for (LinkInterest linked : interests.links().plain()) {
-            if (linked.origin().hop() == HopKind.LEAF && now - linked.sinceNanos() < WINDOW_NANOS) {
+            if ((linked.origin().hop() == HopKind.LEAF && now - linked.sinceNanos() < WINDOW_NANOS)
+                    || (origin.hop() == HopKind.HUB && linked.origin().link() == origin.link())) {
                 return true;
             }
         }
@@ -151,7 +157,24 @@ final class RoutedReplies {
         return prefix != null && RoutedReplyPrefix.isSameCluster(prefix, routed);
     }
 
+    /** Sends a routed reply to the cluster that it names, if this node has a gateway connection to that cluster. */
+    boolean tryForwardToGateway(Message routed, IngressOrigin origin) {
+        for (LinkInterest each : table.trie()
+                .at(RoutedReplyPrefix.patternOfCluster(routed.subject()))
+                .links()
+                .plain()) {
+            if (each.origin().hop() == HopKind.SUPER_CLUSTER && each.next().accepts(routed)) {
+                each.next().forward(routed, List.of(), origin);
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean tryForward(Message routed, IngressOrigin origin) {
+        if (ForwardingTable.row(origin.hop()).contains(HopKind.SUPER_CLUSTER) && tryForwardToGateway(routed, origin)) {
+            return true; // a hub may announce the same prefix
+        }
         NextHop next = isForThisCluster(routed.subject()) ? server(routed, origin) : cluster(routed, origin);
         if (next != null) {
             next.forward(routed, List.of(), origin);

@@ -79,6 +79,9 @@ public final class Router implements MessageBus {
     /** By Raft group. */
     private final ConcurrentMap<Integer, Long> latestTerms = new ConcurrentHashMap<>();
 
+    /** See {@link ForwardingTable#allowsTransit}. */
+    private final Set<Long> transitHubs = ConcurrentHashMap.newKeySet();
+
     private volatile StreamingAccessRules streaming = StreamingAccessRules.NONE;
     private volatile boolean sharesRequests;
     private volatile boolean offersStreamingToLinks = true;
@@ -371,6 +374,11 @@ public final class Router implements MessageBus {
         if (!RoutedReplyPrefix.isIn(message.subject())) {
             return deliver(message, interests, queueGroups, origin, services, null);
         }
+        if (origin.hop() == HopKind.HUB) {
+            return services == LinkServingMode.SERVED
+                    && transitHubs.contains(origin.link())
+                    && replies.tryForwardToGateway(message, origin);
+        }
         Message reply = replies.receive(message, origin);
         return reply != null
                 && !RoutedReplyPrefix.isReserved(reply.subject())
@@ -405,6 +413,7 @@ public final class Router implements MessageBus {
             @Nullable MessageTrace trace) {
         MessageFanOut delivery = new MessageFanOut(message, origin, interests);
         delivery.traceWith(trace);
+        delivery.includeTransit(transitHubs);
         if (queueGroups == null && origin.hop() == HopKind.HUB) {
             delivery.includeMesh(); // only this node has mapped the message
         }
@@ -456,6 +465,11 @@ public final class Router implements MessageBus {
      */
     public void acceptRoutedReplies(Subject prefix) {
         replies.accept(prefix);
+    }
+
+    /** See {@link #acceptRoutedReplies}. */
+    public boolean isInSuperCluster() {
+        return replies.hasOwnPrefix();
     }
 
     /** Releases the memory of the reply prefixes that are no longer used. To be called periodically. */
@@ -518,6 +532,11 @@ public final class Router implements MessageBus {
     /** Whether a link of this node or of another node has announced exactly this pattern. */
     public boolean isAnnouncedByLink(Subject pattern) {
         return !trie().at(pattern).links().isEmpty();
+    }
+
+    /** Whether a cluster behind a gateway has announced plain interest in exactly this pattern. */
+    public boolean isAnnouncedByOtherCluster(Subject pattern) {
+        return trie().at(pattern).members(null).linked().hasOtherCluster();
     }
 
     public StreamingAccessRules streaming() {
@@ -705,6 +724,10 @@ public final class Router implements MessageBus {
 
     InterestTable table() {
         return table;
+    }
+
+    Set<Long> transitHubs() {
+        return transitHubs;
     }
 
     RoutedReplies replies() {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,11 @@ public final class RouterLink implements AutoCloseable {
         this.login = login;
         this.outgoing = new Outgoing(peer);
         this.serviceMode = ForwardingTable.initialServiceMode(kind);
+    }
+
+    /** The login of the subscribers behind the link. */
+    public Login login() {
+        return login;
     }
 
     public HopKind kind() {
@@ -171,13 +177,14 @@ public final class RouterLink implements AutoCloseable {
                 filter,
                 serviceMode,
                 router.offersStreamingToLinks(),
+                hasTransit(),
                 router.mappingSources()));
     }
 
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */
     public synchronized void changeFilter(InterestFilter filter) {
         if (view != null) {
-            show(view.with(filter, serviceMode, router.mappingSources()));
+            show(view.with(filter, serviceMode, hasTransit(), router.mappingSources()));
         }
     }
 
@@ -204,7 +211,21 @@ public final class RouterLink implements AutoCloseable {
         boolean changesAnnouncements = (mode == LinkServingMode.OFF) != (serviceMode == LinkServingMode.OFF);
         serviceMode = mode;
         if (view != null && changesAnnouncements) {
-            show(view.with(view.filter(), mode, router.mappingSources()));
+            show(view.with(view.filter(), mode, hasTransit(), router.mappingSources()));
+        }
+    }
+
+    /** Whether messages pass between this hub and the gateways, see {@link ForwardingTable#allowsTransit}. */
+    public boolean hasTransit() {
+        return router.transitHubs().contains(origin.link());
+    }
+
+    /** Announces the difference before it returns. */
+    public synchronized void setTransit(boolean isOn) {
+        Set<Long> hubs = router.transitHubs();
+        boolean hasChanged = isOn && !isClosed ? hubs.add(origin.link()) : hubs.remove(origin.link());
+        if (hasChanged && view != null) {
+            changeFilter(view.filter());
         }
     }
 
@@ -229,6 +250,7 @@ public final class RouterLink implements AutoCloseable {
     /** Like {@link #close()}, but removes each announcement of the other server in a task of its own. No message is routed to them meanwhile. */
     public synchronized void close(Executor removals) {
         isClosed = true;
+        router.transitHubs().remove(origin.link());
         if (view != null) {
             table.remove(view);
         }
@@ -291,16 +313,16 @@ public final class RouterLink implements AutoCloseable {
 
         @Override
         public void forward(Message message, List<Subject> queueGroups, IngressOrigin from) {
-            peer.send(asSent(message), queueGroups, from.spokeCluster());
+            peer.send(asSent(message, from), queueGroups, from.spokeCluster());
         }
 
         @Override
         public void forward(Message message, List<Subject> queueGroups, IngressOrigin from, MessageTrace trace) {
-            peer.send(asSent(message), queueGroups, from.spokeCluster(), trace);
+            peer.send(asSent(message, from), queueGroups, from.spokeCluster(), trace);
         }
 
-        private Message asSent(Message message) {
-            return kind() == HopKind.SUPER_CLUSTER ? router.replies().forOtherCluster(message) : message;
+        private Message asSent(Message message, IngressOrigin from) {
+            return kind() == HopKind.SUPER_CLUSTER ? router.replies().forOtherCluster(message, from) : message;
         }
 
         /** The protocol of links has no pages. */

@@ -181,7 +181,14 @@ final class AcceptedLeafDialect implements LinkDialect {
                 .putRules("import", rules.advertised().imports())
                 .putRules("export", rules.advertised().exports()));
         LeafForwarder traffic = new LeafForwarder(
-                context, link, account, role, hello.cluster(), rules, port.loopDetector(account.name()));
+                context,
+                link,
+                account,
+                role,
+                hello.cluster(),
+                hello.remoteAccount(),
+                rules,
+                port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
         LinkServingState served = context.serving()
@@ -289,6 +296,7 @@ final class AcceptedLeafDialect implements LinkDialect {
         }
         if (established != null) {
             established.served.close();
+            established.traffic.close();
             established.rules.chargeTo(null);
         }
     }

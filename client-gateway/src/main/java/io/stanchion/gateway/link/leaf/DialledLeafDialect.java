@@ -159,9 +159,10 @@ final class DialledLeafDialect implements LinkDialect {
         discover(info);
         Account account = context.accounts().named(remote.account());
         DialledLeafRules rules =
-                new DialledLeafRules(account, hub, info.text("remote_account"), hubImports, hubExports);
+                new DialledLeafRules(account, remote, info.text("remote_account"), hubImports, hubExports);
         String cluster = SpokeConnectOptions.clusterOf(info, identity.serverName());
-        LeafForwarder traffic = new LeafForwarder(context, link, account, role, cluster, rules, loops);
+        LeafForwarder traffic =
+                new LeafForwarder(context, link, account, role, cluster, info.text("remote_account"), rules, loops);
         // Not named by its URLs, which may differ between our nodes.
         // Under two names, two nodes would store each publish.
         LinkServingState served = context.serving()
@@ -231,6 +232,7 @@ final class DialledLeafDialect implements LinkDialect {
     public void onClosed(CloseReason reason) {
         if (established != null) {
             established.served.close();
+            established.traffic.close();
             hub.onEnded();
         }
     }

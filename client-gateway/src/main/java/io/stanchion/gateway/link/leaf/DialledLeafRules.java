@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.SubjectMatch;
+import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * permissions, so one client of ours would otherwise disconnect all others. Thread-safe.
  */
 final class DialledLeafRules implements LeafRules {
-    private final HubConnector hub;
+    private final Login subscriberLogin;
     private final Permissions permissions;
     private final SubjectRules imports;
     private final SubjectRules exports;
@@ -30,9 +31,15 @@ final class DialledLeafRules implements LeafRules {
      * @param hubExports what the hub lets this node publish
      */
     DialledLeafRules(
-            Account account, HubConnector hub, String hubAccount, SubjectRules hubImports, SubjectRules hubExports) {
-        this.hub = hub;
-        LeafRemoteConfig remote = hub.remote();
+            Account account,
+            LeafRemoteConfig remote,
+            String hubAccount,
+            SubjectRules hubImports,
+            SubjectRules hubExports) {
+        // Nodes with different logins can reach different accounts at the same addresses.
+        this.subscriberLogin = remote.denyImports().isEmpty()
+                ? Login.ANONYMOUS
+                : Login.ofRemote(remote.id() + " " + LinkIdentity.printable(hubAccount));
         List<Subject> denyImports = AccountHashes.expandLeaf(remote.denyImports(), account.name(), hubAccount);
         List<Subject> denyExports = AccountHashes.expandLeaf(remote.denyExports(), account.name(), hubAccount);
         this.permissions = new Permissions(
@@ -56,7 +63,7 @@ final class DialledLeafRules implements LeafRules {
 
     @Override
     public Login subscriberLogin() {
-        return permissions.publish().deny().isEmpty() ? Login.ANONYMOUS : Login.REMOTE;
+        return subscriberLogin;
     }
 
     @Override
@@ -91,15 +98,11 @@ final class DialledLeafRules implements LeafRules {
         return exports.permits(subject) && (privacy.allows(message, subject) || isForDeniedImport(message, subject));
     }
 
-    /**
-     * As in nats-server, {@code deny_imports} does not limit what JetStream sends to the hub. All such remotes share one login, so with
-     * several of them, a client of another hub may have named the subject.
-     */
+    /** As in nats-server, {@code deny_imports} does not limit what JetStream sends to the hub that has named the subject. */
     private boolean isForDeniedImport(Message message, Subject subject) {
         AuthorizedRecipient recipient = message.recipient();
         return recipient != null
-                && recipient.login().equals(Login.REMOTE_ONLY)
-                && hub.isOnlyRemoteWithDenyImports()
+                && recipient.login().isSameUser(subscriberLogin)
                 && permissions.publish().denies(subject, null);
     }
 

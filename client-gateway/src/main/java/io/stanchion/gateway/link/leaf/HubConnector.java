@@ -34,8 +34,6 @@ final class HubConnector {
     /** Whether another node has had a link to the spoke of this remote. */
     private volatile boolean isShared;
 
-    private volatile boolean isOnlyRemoteWithDenyImports;
-
     // Guarded by this.
     private DialSettings dialSettings;
     private @Nullable LinkDialler dialler;
@@ -110,20 +108,6 @@ final class HubConnector {
         if (dialler != null) {
             dialler.reconfigure(dialSettings);
         }
-    }
-
-    /** Also applies to an open link. */
-    void compareWith(List<LeafRemoteConfig> allRemotes) {
-        isOnlyRemoteWithDenyImports = allRemotes.stream()
-                .filter(other -> other.account().equals(remote.account())
-                        && !other.denyImports().isEmpty())
-                .toList()
-                .equals(List.of(remote));
-    }
-
-    /** Among the remotes of its account. */
-    boolean isOnlyRemoteWithDenyImports() {
-        return isOnlyRemoteWithDenyImports;
     }
 
     LeafRemoteConfig remote() {

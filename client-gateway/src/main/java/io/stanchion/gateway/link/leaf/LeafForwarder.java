@@ -1,6 +1,7 @@
 package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.connection.status.CloseReason;
+import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MqttLinkSubjects;
@@ -8,7 +9,6 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.JetStreamControlSubjects;
-import io.stanchion.gateway.core.account.ReplyAuthorizer;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkServingMode;
 import io.stanchion.gateway.core.router.LoopMarker;
@@ -47,6 +47,9 @@ final class LeafForwarder implements InterestFilter {
 
     private final boolean isOfSystem;
 
+    /** Null unless this is a link to a hub, and the node has gateways. */
+    private final @Nullable GatewayTransit transit;
+
     /** @param cluster of the other server */
     LeafForwarder(
             LinkContext context,
@@ -54,6 +57,7 @@ final class LeafForwarder implements InterestFilter {
             Account account,
             LeafRole role,
             String cluster,
+            String otherAccount,
             LeafRules rules,
             LoopDetector loops) {
         this.context = context;
@@ -68,6 +72,9 @@ final class LeafForwarder implements InterestFilter {
         this.binding =
                 link.bind(account, role.peer(), role.isSpoke() ? "" : cluster, rules.subscriberLogin(), this::sends);
         binding.expectMqttCopies(copy -> rules.announces(copy, null));
+        this.transit = role.isSpoke() && router.isInSuperCluster()
+                ? new GatewayTransit(link, binding.accountLink(), cluster, otherAccount)
+                : null;
     }
 
     LinkAccountBinding binding() {
@@ -77,8 +84,17 @@ final class LeafForwarder implements InterestFilter {
     /** Announces all interest, and lets the clients behind the link reach the services. */
     void start(LinkServingState served) {
         announce(loops.marker());
+        if (transit != null) {
+            announce(transit.linkMarker());
+        }
         binding.announce(this);
         binding.setSender(served.attach(binding.accountLink(), rules.login(), rules.permissions()));
+    }
+
+    void close() {
+        if (transit != null) {
+            transit.close();
+        }
     }
 
     /** Announces interest that no subscription stands for, until the link ends. */
@@ -105,6 +121,9 @@ final class LeafForwarder implements InterestFilter {
 
     @Override
     public boolean allows(Subject pattern, @Nullable Subject group) {
+        if (transit != null && pattern.equals(transit.linkMarker())) {
+            return false; // announced for as long as the link lasts
+        }
         return LeafSubjectPermissions.isProtocolInterest(pattern)
                 || (!isLocal(pattern) && rules.announces(pattern, group));
     }
@@ -221,7 +240,7 @@ final class LeafForwarder implements InterestFilter {
 
     /** A pull names an inbox. A push consumer, a mirror and a source need a subscription without wildcards. */
     private boolean mayBeDeliverSubject(Subject subject) {
-        return ReplyAuthorizer.isInbox(subject)
+        return InboxPrefix.isInbox(subject)
                 || router.hasExactInterest(Objects.requireNonNullElse(router.map(subject), subject));
     }
 

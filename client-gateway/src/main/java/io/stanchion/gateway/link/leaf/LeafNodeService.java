@@ -1,8 +1,10 @@
 package io.stanchion.gateway.link.leaf;
 
+import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
+import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
 import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.tls.TlsLoader;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The leaf links of this node: a port for spokes, and a link to each configured hub. Thread-safe. */
@@ -20,6 +23,8 @@ public final class LeafNodeService implements LinkService {
 
     /** Null without a port. */
     private final @Nullable LeafPort port;
+
+    private final ListenerRegistration remotesOfPeers;
 
     // Guarded by this.
     private final Map<LeafRemoteConfig, HubConnector> hubs = new LinkedHashMap<>();
@@ -38,6 +43,27 @@ public final class LeafNodeService implements LinkService {
         this.port = config.listener().isOn()
                 ? new LeafPort(context, LeafPort.load(config, context.gateway().tlsLoader()), this::loopDetector)
                 : null;
+        shareRemotes();
+        this.remotesOfPeers = context.facts().listen(Topic.RESTRICTED_REMOTE, this::compareRemotes);
+    }
+
+    private void shareRemotes() {
+        context.facts()
+                .set(
+                        Topic.RESTRICTED_REMOTE,
+                        config.remotes().stream()
+                                .filter(remote -> remote.role().isSpoke()
+                                        && !remote.denyImports().isEmpty())
+                                .map(LeafRemoteConfig::id)
+                                .toList());
+        compareRemotes();
+    }
+
+    private void compareRemotes() {
+        Set<String> own = context.facts().own().getOrDefault(Topic.RESTRICTED_REMOTE, Set.of());
+        if (!own.containsAll(context.facts().ofOthers(Topic.RESTRICTED_REMOTE))) {
+            context.jetStreamWarnings().onMissingRemote();
+        }
     }
 
     private LoopDetector loopDetector(String account) {
@@ -77,13 +103,13 @@ public final class LeafNodeService implements LinkService {
             }
         }
         remotes.forEach(this::configure);
+        shareRemotes();
     }
 
     private void configure(HubConnector.Settings settings) {
         HubConnector hub = hubs.computeIfAbsent(
                 settings.remote(), added -> new HubConnector(context, settings, this::loopDetector));
         hub.reconfigure(settings);
-        hub.compareWith(config.remotes());
         if (isOpen) {
             hub.dial();
         }
@@ -115,6 +141,7 @@ public final class LeafNodeService implements LinkService {
     @Override
     public synchronized void close() {
         isOpen = false;
+        remotesOfPeers.close();
         if (port != null) {
             port.close();
         }

@@ -6,7 +6,9 @@ import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.websocket.WebSocketOffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,13 @@ public record LeafRemoteConfig(
     /** The blocks {@code tls} for the hub and for the proxy. */
     public Stream<Tls> tlsBlocks() {
         return Stream.concat(Stream.ofNullable(tls), Stream.ofNullable(proxy == null ? null : proxy.tls));
+    }
+
+    /** Equal on all nodes with this remote. It comes from the configuration, because a hub can claim any name. */
+    String id() {
+        String name =
+                account + urls.stream().map(LinkUrl::addressAndPath).sorted().toList();
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     /** Either all URLs are for WebSockets, or none. */

@@ -37,6 +37,9 @@ public final class SuperCluster implements LinkService {
         this.local = new LocalCluster(context, loaded, listener.port());
         this.remotes = new RemoteClusters(context, local);
         listener.configure(loaded.timeouts(), loaded.tls());
+        // Before any service opens: a link to a hub asks whether the node has gateways.
+        Subject prefix = RoutedReplyPrefix.of(config.name(), context.serverId());
+        registrations.add(context.accounts().listen(account -> account.router().acceptRoutedReplies(prefix)));
     }
 
     /** The bound port. */
@@ -48,9 +51,7 @@ public final class SuperCluster implements LinkService {
     public synchronized void open() throws IOException {
         SuperClusterConfig config = local.config().config();
         List<String> addresses = listener.urls(config.advertise());
-        Subject prefix = RoutedReplyPrefix.of(config.name(), context.serverId());
         NodeMetadata facts = context.facts();
-        registrations.add(context.accounts().listen(account -> account.router().acceptRoutedReplies(prefix)));
         registrations.add(facts.listen(NodeMetadata.Topic.GATEWAY_URL, remotes::onOwnAddressesChanged));
         registrations.add(facts.listen(NodeMetadata.Topic.REMOTE_CLUSTER, remotes::onFactsChanged));
         listener.open(link -> new InboundLink(link, context, local, remotes));

@@ -83,6 +83,32 @@ class LinkForwardingTest {
     }
 
     @Test
+    void shouldPassTheMessagesOfAHubToGatewaysOnlyOnTheServingNode() {
+        RecordingLink hub = link(HopKind.HUB).announcing().subscribe("up.*");
+        RecordingLink far =
+                link(HopKind.SUPER_CLUSTER).announcing().subscribe("down.*").join("jobs", "q", 1);
+        hub.link.setTransit(true);
+        hub.publish("down.standby");
+        far.publish("up.standby");
+        assertThat(hub.announced).isEmpty();
+
+        hub.link.setServiceMode(LinkServingMode.SERVED);
+        hub.publish("down.served");
+        hub.publish("jobs", "q");
+        assertThat(far.announced).isEmpty();
+        assertThat(hub.announced).containsOnlyKeys("down.*", "jobs q");
+        link(HopKind.ROUTE).join("jobs", "q", 1);
+        assertThat(hub.announced).containsOnlyKeys("down.*");
+
+        hub.link.setTransit(false);
+        hub.publish("down.cycle");
+        far.publish("up.cycle");
+        assertThat(hub.announced).isEmpty();
+        assertThat(far.sent).containsExactly("down.served", "jobs [q]");
+        assertThat(hub.sent).containsExactly("up.standby");
+    }
+
+    @Test
     void shouldAnnounceTheSourcesOfMappingsOnlyWhereTheyApply() {
         RecordingLink leaf = leaf("a").announcing();
         RecordingLink hub = link(HopKind.HUB).announcing();

@@ -91,6 +91,22 @@ class RoutedRepliesTest {
     }
 
     @Test
+    void shouldLetAHubNeitherTakeNorRepublishTheRepliesOfTheSuperCluster() {
+        router.acceptRoutedReplies(OWN);
+        RecordingLink hub = link(HopKind.HUB, RoutedReplyPrefix.patternOfCluster("G"));
+        RecordingLink otherHub = link(HopKind.HUB, Subject.of("orders"));
+        RecordingLink far = link(HopKind.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
+        subscribe(router, "service", SubscriptionScope.CLUSTER);
+
+        hub.publish(OWN + "orders");
+        far.request("service", FAR + "inbox");
+        router.publish(message("inbox", null));
+
+        assertThat(otherHub.sent).isEmpty();
+        assertThat(far.sent).containsExactly(FAR + "inbox");
+    }
+
+    @Test
     void shouldPassThePrefixThroughALeafAndToNoOtherLeaf() {
         RecordingLink far = link(HopKind.SUPER_CLUSTER, RoutedReplyPrefix.patternOfCluster("G"));
         RecordingLink spy = link(HopKind.LEAF, RoutedReplyPrefix.ANY).subscribe("_GR_.p0AUd5.>");

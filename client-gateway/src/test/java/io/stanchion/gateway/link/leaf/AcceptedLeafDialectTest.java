@@ -285,6 +285,18 @@ class AcceptedLeafDialectTest {
     }
 
     @Test
+    void shouldNotShowAForbiddenSubjectToAWildcardBecauseTheDeliverSubjectLooksLikeAnInbox() throws Exception {
+        startHub(new Permissions(rules("tele.>"), SubjectRules.ALL, 0, 0));
+        TestClient client = network.client(hub.clientPort(), "ann");
+        Subscription telemetry = client.nats().subscribe("tele.>");
+        client.nats().flush(TIMEOUT);
+
+        link().say("LMSG tele.0000000000000000 $JS.ACK.s.c.1.2.3.4.5@admin.reboot 0", "");
+
+        assertThat(telemetry.nextMessage(TIMEOUT).getSubject()).isEqualTo("tele.0000000000000000");
+    }
+
+    @Test
     void shouldPassOnNeitherTheReplyPrefixOfASpokeNorItsOverlongLines() throws Exception {
         startHub(Permissions.ALL);
         ScriptedPeer other = link("other", "");

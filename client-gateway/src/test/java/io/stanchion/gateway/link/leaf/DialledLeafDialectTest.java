@@ -114,24 +114,25 @@ class DialledLeafDialectTest {
     }
 
     @Test
-    void shouldDeliverOnADeniedSubjectOnlyWhileNoOtherHubCanHaveNamedIt() throws Exception {
-        LeafRemoteBuilder first = remote(port.getLocalPort()).denyImports(subjects("admin.>"));
-        LeafRemoteBuilder second = remote(newPort().getLocalPort()).denyImports(subjects("admin.>"));
-        spoke = network.spoke(first);
-        ScriptedPeer hub = accept(port, "");
+    void shouldDeliverOnADeniedSubjectOnlyToTheHubThatHasNamedIt() throws Exception {
+        LeafRemoteBuilder own = remote(port.getLocalPort()).denyImports(subjects("admin.>"));
+        LeafRemoteBuilder ofAnotherNode = remote(newPort().getLocalPort()).denyImports(subjects("admin.>"));
+        spoke = network.spoke(own);
+        ScriptedPeer hub = accept(port, ",'remote_account':'A'");
         hub.say("LS+ >");
         hub.sync();
-        AuthorizedRecipient recipient = AuthorizedRecipient.ofJetStream(Login.REMOTE_ONLY, true);
-        Message delivery = new Message(Subject.of("admin.x"), null, 0, Unpooled.EMPTY_BUFFER, null, null, recipient);
 
-        spoke.router().publish(delivery);
-        assertThat(hub.readLine()).isEqualTo("LMSG admin.x 0");
-        spoke.reconfigure(config(Listener.OFF, first.build(), second.build()));
-        hub.sync();
-        spoke.router().publish(delivery);
-        spoke.publish("orders");
+        deliverForRemote(ofAnotherNode.build().id() + " A", "admin.other-hub");
+        deliverForRemote(own.build().id() + " B", "admin.other-account");
+        deliverForRemote(own.build().id() + " A", "admin.own");
 
-        assertThat(hub.readLine()).isEqualTo("LMSG orders 0");
+        assertThat(hub.readLine()).isEqualTo("LMSG admin.own 0");
+    }
+
+    private void deliverForRemote(String id, String subject) {
+        AuthorizedRecipient recipient =
+                AuthorizedRecipient.ofJetStream(new Login(Login.ofRemote(id).user(), true), true);
+        spoke.router().publish(new Message(Subject.of(subject), null, 0, Unpooled.EMPTY_BUFFER, null, null, recipient));
     }
 
     @Test

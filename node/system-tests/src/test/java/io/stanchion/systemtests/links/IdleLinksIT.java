@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Links of all kinds to both real servers, with the default PING settings of each side. The longest of them ends a link after six minutes
- * without a PONG. It takes two nodes, because one with gateways cannot dial a hub.
+ * without a PONG.
  */
 @InSuite(Suite.LINKS)
 class IdleLinksIT {

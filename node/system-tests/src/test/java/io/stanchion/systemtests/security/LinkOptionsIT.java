@@ -29,9 +29,11 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.function.IntFunction;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManager;
@@ -49,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LinkOptionsIT {
     private static final String SYSTEM = "accounts { SYS {} }, system_account: SYS\n";
 
-    private final int port = LoopbackPorts.free(4);
+    private final int port = LoopbackPorts.free(5);
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
     @TempDir
@@ -68,17 +70,103 @@ class LinkOptionsIT {
     }
 
     @Test
-    void shouldHaveGatewaysAsAHubButNotAsASpoke() throws Exception {
+    void shouldHaveGatewaysAsAHub() throws Exception {
         RawNatsClient spoke = start(Kind.REFERENCE, leafPort(port, ""));
         RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port + 2, ""));
-        start(
-                Kind.OURS,
-                SYSTEM
-                        + leafPort(port + 3, "remotes: [" + entry(port, "hub: true") + "]")
-                        + gateway("near", port + 2, "far", port + 1, ""));
+        start(Kind.OURS, SYSTEM + remote(port, "hub: true") + gateway("near", port + 2, "far", port + 1, ""));
 
         assertLinked(spoke, far);
-        reference(remote(port + 3, "hub: true")).awaitLog("a cluster with gateways cannot be a spoke");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REFERENCE, false", "OURS, false", "REFERENCE, true", "OURS, true"})
+    void shouldPassMessagesBetweenAHubAndAGateway(Kind kind, boolean doesHubDial) throws Exception {
+        RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port + 2, ""));
+        RawNatsClient near = start(
+                kind,
+                SYSTEM
+                        + (doesHubDial ? leafPort(port, "") : remote(port, ""))
+                        + gateway("near", port + 2, "far", port + 1, ""));
+        var early = far.subscribe("early");
+        awaitPath(near, far);
+        RawNatsClient hub = start(
+                Kind.REFERENCE,
+                doesHubDial ? leafPort(port + 3, "remotes: [" + entry(port, "hub: true") + "]") : leafPort(port, ""));
+        await().until(() -> {
+            hub.publishText("early", null, "");
+            return !early.isEmpty();
+        });
+
+        assertLinked(hub, near);
+        assertLinked(far, near);
+        assertReceivedOnce(hub, List.of(far, near), near);
+        assertReceivedOnce(far, List.of(hub, near), near);
+        assertHidden(hub, near, far);
+
+        // A nats-server sends a routed reply of its own client to no spoke, but passes on that of another spoke.
+        RawNatsClient sibling = start(Kind.REFERENCE, remote(doesHubDial ? port + 3 : port, ""));
+        sibling.answer("watched");
+        near.subscribe("watched");
+        awaitPath(near, sibling);
+        awaitPath(far, near);
+        assertThat(request(far, "watched", "").headerBytes()).isZero();
+
+        far.answer("late");
+        awaitPath(near, far);
+        awaitPath(hub, near);
+        assertThat(request(hub, "late", "").headerBytes() == 0)
+                .as("%s", Difference.GATEWAY_INTEREST_AT_HUB)
+                .isEqualTo(kind == Kind.OURS);
+    }
+
+    @Test
+    void shouldPassAMessageOfAHubToAGatewayOnOneNode() throws Exception {
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
+        RawNatsClient far = start(Kind.REFERENCE, gateway("far", port + 1, "near", port + 2, ""));
+        TestCluster near = cluster(3, node -> remote(port, "") + gateway("near", port + 2 + node, "far", port + 1, ""));
+        List<RawNatsClient> clients = new ArrayList<>(List.of(far, hub));
+        for (TestNode node : near.nodes()) {
+            clients.add(connect(node));
+        }
+
+        assertReceivedOnce(hub, clients, hub);
+        assertReceivedOnce(far, clients, clients.get(2));
+        assertReceivedOnce(clients.get(2), clients, clients.get(2));
+
+        near.nodes().stream()
+                .filter(node -> node.page("/leafz").toString().contains("\"served\""))
+                .findAny()
+                .orElseThrow()
+                .stopAbruptly();
+        assertReceivedOnce(hub, List.of(far), hub);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REFERENCE, '', REFERENCE", "OURS, '', REFERENCE", "REFERENCE, isolate: true, OURS"})
+    void shouldPassNothingBetweenAHubAndAGatewayWhileTheyFormACycle(Kind hubKind, String ofHub, Kind farKind)
+            throws Exception {
+        RawNatsClient hub = start(hubKind, leafPort(port, ofHub));
+        TestNode node = cluster(1, index -> remote(port, "") + gateway("near", port + 2, "far", port + 1, ""))
+                .nodes()
+                .get(0);
+        RawNatsClient near = connect(node);
+        String ofFar = SYSTEM + gateway("far", port + 1, "near", port + 2, "");
+        int kept = started.size();
+        RawNatsClient far = start(farKind, ofFar + remote(port, ""));
+        await().until(() -> List.of("/outbound_gateways/far", "/inbound_gateways/far").stream()
+                .noneMatch(link -> node.page("/gatewayz").at(link).isMissingNode()));
+        awaitPath(far, near);
+        awaitPath(near, far);
+        awaitPath(far, hub);
+        awaitPath(hub, far);
+        awaitPath(near, hub);
+
+        assertReceivedOnce(hub, List.of(far, hub), hub);
+
+        while (started.size() > kept) {
+            started.pop().close();
+        }
+        awaitPath(hub, start(Kind.REFERENCE, ofFar));
     }
 
     @Test
@@ -122,8 +210,14 @@ class LinkOptionsIT {
     void shouldDeliverToAHubOnASubjectThatItDoesNotImport(Kind kind) throws Exception {
         RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
         String store = kind == Kind.OURS ? "" : "store_dir: '" + directory + "'";
-        RawNatsClient spoke =
-                start(kind, "jetstream { domain: edge, " + store + " }\n" + remote(port, "deny_imports: 'up.>'"));
+        RawNatsClient otherHub = start(Kind.REFERENCE, leafPort(port + 1, ""));
+        String deny = "deny_imports: 'up.>'";
+        RawNatsClient spoke = start(
+                kind,
+                "jetstream { domain: edge, %s }, leafnodes { remotes: [%s, %s] }"
+                        .formatted(store, entry(port, deny), entry(port + 1, deny)));
+        var foreign = otherHub.subscribe("up.*");
+        awaitPath(spoke, otherHub);
         assertStoredOnce(hub, spoke);
         var local = spoke.subscribe("up.*");
         var pushed = hub.subscribe("up.push");
@@ -138,9 +232,10 @@ class LinkOptionsIT {
         assertThat(RawNatsClient.take(pushed, "a pushed message").headerBytes()).isZero();
         assertThat(RawNatsClient.take(pulled, "a pulled message").headerBytes()).isZero();
         awaitPath(hub, spoke);
-        assertThat(local.isEmpty())
+        awaitPath(spoke, otherHub);
+        assertThat(List.of(local.isEmpty(), foreign.isEmpty()))
                 .as("%s", Difference.DELIVERY_TO_DENIED_IMPORT)
-                .isEqualTo(kind == Kind.OURS);
+                .containsOnly(kind == Kind.OURS);
     }
 
     @ParameterizedTest
@@ -372,6 +467,25 @@ class LinkOptionsIT {
             awaitPath(to, from);
             for (int i = 0; i < 20; i++) {
                 assertThat(request(from, subject, "m" + i).headerBytes()).isZero();
+                assertThat(RawNatsClient.take(received, "a message").payload().toStringUtf8())
+                        .isEqualTo("m" + i);
+            }
+        }
+    }
+
+    /** @param middle a client of the server through which the interest of the subscribers reaches the publisher */
+    private static void assertReceivedOnce(
+            RawNatsClient publisher, List<RawNatsClient> subscribers, RawNatsClient middle) throws IOException {
+        String subject = Nuid.next();
+        List<BlockingQueue<RawNatsClient.RawMessage>> queues = new ArrayList<>();
+        for (RawNatsClient subscriber : subscribers) {
+            queues.add(subscriber.subscribe(subject));
+            awaitPath(middle, subscriber);
+        }
+        awaitPath(publisher, middle);
+        for (int i = 0; i < 20; i++) {
+            publisher.publishText(subject, null, "m" + i);
+            for (var received : queues) {
                 assertThat(RawNatsClient.take(received, "a message").payload().toStringUtf8())
                         .isEqualTo("m" + i);
             }

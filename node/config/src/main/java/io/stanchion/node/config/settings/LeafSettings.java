@@ -169,15 +169,8 @@ final class LeafSettings {
         SourceLocation location = values.locationOf(REMOTES);
         String key = "leafnodes.remotes";
         Set<String> names = new HashSet<>();
-        Set<String> accountsWithDenyImports = new HashSet<>();
         for (LeafRemoteEntry remote : enabled(values)) {
             LeafRemoteConfig built = remote.build(values);
-            if (!built.denyImports().isEmpty() && !accountsWithDenyImports.add(built.account())) {
-                errors.warn(
-                        location,
-                        key + ": several remotes of the account " + built.account()
-                                + " have deny_imports, so clients of their hubs must not use denied subjects for JetStream's replies and deliveries");
-            }
             checkAccount(built.account(), REMOTES, values, errors);
             if (remote.tls() == null && !values.get(TLS).pinnedKeys().isEmpty()) {
                 errors.warn(
@@ -192,12 +185,6 @@ final class LeafSettings {
                             .toList())) {
                 errors.add(location, key, "two remotes have the same account and addresses; remove one");
             }
-        }
-        if (SuperClusterSettings.areOn(values) && !enabled(values).stream().allMatch(LeafRemoteEntry::isHub)) {
-            errors.add(
-                    location,
-                    key,
-                    "a cluster with gateways cannot be a leaf node, because no message would pass between the hub and the gateways; if the other side has no gateways, set hub: true in the remote or let that side dial, and otherwise link the two with gateways");
         }
     }
 

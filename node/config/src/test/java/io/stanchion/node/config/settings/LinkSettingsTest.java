@@ -259,7 +259,6 @@ class LinkSettingsTest {
             gateway { name: a, port: 1 }, cluster { nats_routes: true, name: b, port: 2 } | make them equal
             cluster { nats_routes: true, port: 1 }, streaming { ft_group: g } | link the active server with leafnodes
             leaf { port: 1 }, streaming { ns: "nats://x" }                    | nats_server_url names an external one
-            leaf { remotes: [{ url: x }] }, gateway { name: g, port: 1 }      | cannot be a leaf node
             leaf { remotes: [{ url: x }, { url: "nats://u:p@x:7422" }] }      | two remotes have the same account and addresses
             leaf { remotes: [{ url: x, account: NONE }] }                     | there is no account NONE
             leaf { remotes: [{ account: "$G" }] }                             | url: is missing

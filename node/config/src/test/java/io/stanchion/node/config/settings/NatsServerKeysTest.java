@@ -84,7 +84,6 @@ class NatsServerKeysTest {
             leaf { port: 1, authorization { user: edge } }                               | can log in as edge
             gateway { name: g, port: 1, tls { PAIR, insecure: true } }                   | an impostor gets its login
             authorization { user: a, password: b, permissions { publish: x } }           | permissions: no effect
-            leaf { remotes: [{ url: x, deny_imports: a }, { url: y, deny_imports: a }] } | several remotes of the account
             max_payload: 256MB                                                           | lowered from 256MB to 64MB
             max_control_line: 2MB                                                        | lowered from 2MB to 1MB
             """)
