@@ -1,15 +1,18 @@
 package io.stanchion.chaos.cluster;
 
 import io.stanchion.testkit.ChildProcess;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Runs {@code stanchion prepare} before the first integration test of this module. That takes about 25 s, and halves the CPU time of each start
- * of a node. A suite without tests in this module does not pay for it. JUnit loads this class as a service.
+ * of a node. A suite without tests in this module does not pay for it. Nor does the gate, which starts too few nodes to gain from it.
+ * JUnit loads this class as a service.
  */
 public final class StartupCacheExtension implements BeforeAllCallback {
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -17,7 +20,7 @@ public final class StartupCacheExtension implements BeforeAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
-        if (PREPARED.getAndSet(true)) {
+        if (Suite.selected().equals(Optional.of(Suite.GATE)) || PREPARED.getAndSet(true)) {
             return;
         }
         try (ChildProcess prepare =
