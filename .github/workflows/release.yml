@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 40
     strategy:
       matrix:
-        suite: [gate, failover, packaging, recovery, streaming]
+        suite: [gate, failover, jetstream, links, modes, operations, packaging, recovery, security, simulation, streaming]
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/verify

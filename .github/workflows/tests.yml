@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [gate, embedding, failover, jetstream, links, modes, operations, packaging, recovery, reference, resources, streaming, upgrade]
+        suite: [gate, embedding, failover, jetstream, links, modes, operations, packaging, recovery, reference, resources, security, simulation, streaming, upgrade]
         java: [17, 25]
     steps:
       - uses: actions/checkout@v5

@@ -9,11 +9,14 @@ import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryBudget;
 import io.stanchion.raftsm.budget.MemoryCost;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What keeps streams and consumers cheap when there are many. */
+@InSuite(Suite.JETSTREAM)
 final class ManyConsumersTest extends JetStreamConsumerFixture {
     @Test
     void shouldFindAStreamByItsPresentSubjectsOnly() {

@@ -10,11 +10,14 @@ import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.raftsm.model.ConsumerConfigRules;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A new pattern differs from many stored ones only in the last of 244 tokens. */
+@InSuite(Suite.JETSTREAM)
 final class OverlapLimitTest extends JetStreamConsumerFixture {
     private static final String MIDDLE = ".*" + ".a".repeat(240);
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public enum Suite {
     /** All classes that name no suite. */
     GATE,
-    /** The embeddable jar, and separate Maven projects that use it. */
+    /** Embedded nodes, the embeddable jar, and separate Maven projects that use it. */
     EMBEDDING,
     /** Nodes that die, slow down or are cut off, and the tools that inject such faults. */
     FAILOVER,
@@ -33,6 +33,10 @@ public enum Suite {
     REFERENCE,
     /** Upper bounds on memory and time. */
     RESOURCES,
+    /** Restricted users, certificates, OCSP, attacks on the ports for nodes, and secrets in messages. */
+    SECURITY,
+    /** Simulations with all their fixed seeds, and tests that try every case. */
+    SIMULATION,
     /** NATS Streaming on whole nodes: publishing, subscribing, sessions, queue groups, redelivery, bad requests, an external NATS cluster. */
     STREAMING,
     /** From a baseline commit to this one, node by node. */

@@ -11,26 +11,23 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each transcript is played whole, byte by byte, and split once at every offset. */
+/** Each transcript is played whole and byte by byte. {@link SplitTranscriptTest} splits it at every offset. */
 class TranscriptTest {
     @TestFactory
     Stream<DynamicTest> shouldFollowTheTranscript() throws IOException, URISyntaxException {
-        List<Transcript> transcripts = Transcript.readAll(Path.of(
-                Objects.requireNonNull(getClass().getResource("/transcripts")).toURI()));
-        return transcripts.stream().flatMap(TranscriptTest::waysOfPlaying);
+        return transcripts().flatMap(TranscriptTest::waysOfPlaying);
+    }
+
+    static Stream<Transcript> transcripts() throws IOException, URISyntaxException {
+        List<Transcript> transcripts =
+                Transcript.readAll(Path.of(Objects.requireNonNull(TranscriptTest.class.getResource("/transcripts"))
+                        .toURI()));
+        return transcripts.stream();
     }
 
     private static Stream<DynamicTest> waysOfPlaying(Transcript transcript) {
         return Stream.of(
                 dynamicTest(transcript.name() + ", whole", () -> new TranscriptRunner(transcript, at -> false).play()),
-                dynamicTest(transcript.name() + ", bytes", () -> new TranscriptRunner(transcript, at -> true).play()),
-                dynamicTest(transcript.name() + ", cut", () -> playCutAtEveryPlace(transcript)));
-    }
-
-    private static void playCutAtEveryPlace(Transcript transcript) throws Exception {
-        for (int place = 0; place < transcript.clientBytes(); place++) {
-            int cut = place;
-            new TranscriptRunner(transcript, at -> at == cut).play();
-        }
+                dynamicTest(transcript.name() + ", bytes", () -> new TranscriptRunner(transcript, at -> true).play()));
     }
 }

@@ -9,6 +9,8 @@ import io.stanchion.gateway.external.ExternalNatsConfig.Login;
 import io.stanchion.gateway.external.ExternalNatsConfig.Tls;
 import io.stanchion.gateway.security.TestKeys;
 import io.stanchion.memory.MemoryPlan;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@InSuite(Suite.SECURITY)
 class ExternalNatsTlsTest {
     @TempDir
     private static Path directory;

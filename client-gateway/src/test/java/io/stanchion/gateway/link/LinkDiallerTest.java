@@ -14,7 +14,9 @@ import io.stanchion.gateway.security.tls.OutboundTlsSettings;
 import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server dials its own listeners, with and without TLS. */
 @ExtendWith(LeakDetectorExtension.class)
+@InSuite(Suite.LINKS)
 class LinkDiallerTest {
     private static final RetryPolicy AT_ONCE = RetryPolicy.forever(1);
     private static final RetryPolicy NEVER = failures -> RetryPolicy.GIVE_UP;

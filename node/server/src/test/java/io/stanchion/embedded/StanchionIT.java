@@ -12,7 +12,9 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.Timeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@InSuite(Suite.EMBEDDING)
 class StanchionIT {
     @TempDir
     private Path directory;

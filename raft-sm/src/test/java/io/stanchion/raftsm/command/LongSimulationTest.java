@@ -3,18 +3,13 @@ package io.stanchion.raftsm.command;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
 import io.stanchion.testkit.Suite;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import java.util.stream.LongStream;
 
-/** Ten times as many histories of NATS Streaming as {@link SimulationTest} has time for. */
-@InSuite(Suite.STREAMING)
-@Timeout(value = 15, unit = TimeUnit.MINUTES) // a minute of CPU time, and several in the soak
-final class LongSimulationTest {
-    private static final int SEEDS = 1000;
-
-    @Test
-    void shouldKeepItsPromisesWhateverHappens() {
-        Seeds.of(SEEDS).forEach(seed -> SimulationTest.run(seed, () -> new Simulation(seed).run()));
+/** Ten times as many histories as {@link SimulationTest} has time for. */
+@InSuite(Suite.SIMULATION)
+final class LongSimulationTest extends SimulationTest {
+    @Override
+    LongStream seeds(int count, long... regressions) {
+        return Seeds.of(count, regressions);
     }
 }

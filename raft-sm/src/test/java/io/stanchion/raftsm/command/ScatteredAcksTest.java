@@ -20,7 +20,9 @@ import io.stanchion.raftsm.model.StartPosition;
 import io.stanchion.raftsm.model.Subscription;
 import io.stanchion.raftsm.model.SubscriptionOptions;
 import io.stanchion.raftsm.model.row.ChangeSet;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
+import io.stanchion.testkit.Suite;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -30,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A leader, a replica and its rows, with consumers that leave many messages unacknowledged. The tests count work instead of time. */
+@InSuite(Suite.SIMULATION)
 final class ScatteredAcksTest {
     private static final int MESSAGES = 400_000;
     private static final int ACK_WAIT_SECS = 30;

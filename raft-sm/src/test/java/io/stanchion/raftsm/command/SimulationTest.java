@@ -3,13 +3,14 @@ package io.stanchion.raftsm.command;
 import io.stanchion.raftsm.DeadLetterSimulation;
 import io.stanchion.testkit.Seeds;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Random histories of the machine, one for each of the {@link Seeds}. */
-@Timeout(value = 15, unit = TimeUnit.MINUTES) // half a minute of CPU time, and more in the soak
-final class SimulationTest {
-    private static final int SEEDS = 100;
+/** Random histories of the machine, one for each of the {@link Seeds}. This class takes a tenth of the seeds, and {@link LongSimulationTest} all. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES) // the subclass needs minutes of CPU time in the soak
+class SimulationTest {
+    private static final int SEEDS = 1000;
     private static final int JETSTREAM_SEEDS = 150;
     private static final int KEY_ORDER_SEEDS = 40;
     private static final int PAUSE_SEEDS = 100;
@@ -22,46 +23,50 @@ final class SimulationTest {
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
-        Seeds.of(SEEDS, PREFETCH_FOR_A_CLOSED_DURABLE).forEach(seed -> run(seed, () -> new Simulation(seed).run()));
+        seeds(SEEDS, PREFETCH_FOR_A_CLOSED_DURABLE).forEach(seed -> run(seed, () -> new Simulation(seed).run()));
     }
 
     @Test
     void shouldKeepItsPromisesWhileDurablesArePaused() {
-        Seeds.of(PAUSE_SEEDS).forEach(seed -> run(seed, () -> new Simulation(seed).runWithPauses()));
+        seeds(PAUSE_SEEDS).forEach(seed -> run(seed, () -> new Simulation(seed).runWithPauses()));
     }
 
     @Test
     void shouldKeepThePromisesOfJetStreamConsumersWhateverHappens() {
-        Seeds.of(JETSTREAM_SEEDS).forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
+        seeds(JETSTREAM_SEEDS).forEach(seed -> run(seed, () -> new JetStreamSimulation(seed).run()));
     }
 
     @Test
     void shouldKeepThePromisesOfBothProtocolsOnOneChannelWhateverHappens() {
-        Seeds.of(BRIDGE_SEEDS, GAP_GROWS_AFTER_CONVERSION)
+        seeds(BRIDGE_SEEDS, GAP_GROWS_AFTER_CONVERSION)
                 .forEach(seed -> run(seed, () -> new BridgeSimulation(seed).run()));
     }
 
     @Test
     void shouldKeepThePromisesOfBatchesAndCountersWhateverHappens() {
-        Seeds.of(BATCH_SEEDS).forEach(seed -> run(seed, () -> new BatchSimulation(seed).run()));
+        seeds(BATCH_SEEDS).forEach(seed -> run(seed, () -> new BatchSimulation(seed).run()));
     }
 
     @Test
     void shouldCopyARemoteOriginOnceWhateverHappens() {
-        Seeds.of(REMOTE_COPY_SEEDS).forEach(seed -> run(seed, () -> new RemoteCopySimulation(seed).run()));
+        seeds(REMOTE_COPY_SEEDS).forEach(seed -> run(seed, () -> new RemoteCopySimulation(seed).run()));
     }
 
     @Test
     void shouldKeepTheOrderOfEachKeyWhateverHappens() {
-        Seeds.of(KEY_ORDER_SEEDS).forEach(seed -> run(seed, () -> new KeyOrderSimulation(seed).run()));
+        seeds(KEY_ORDER_SEEDS).forEach(seed -> run(seed, () -> new KeyOrderSimulation(seed).run()));
     }
 
     @Test
     void shouldLoseNoDeadLetterWhateverHappens() {
-        Seeds.of(DEAD_LETTER_SEEDS).forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
+        seeds(DEAD_LETTER_SEEDS).forEach(seed -> run(seed, () -> new DeadLetterSimulation(seed).run()));
     }
 
-    static void run(long seed, Runnable simulation) {
+    LongStream seeds(int count, long... regressions) {
+        return Seeds.of(count / 10, regressions);
+    }
+
+    private static void run(long seed, Runnable simulation) {
         try {
             simulation.run();
         } catch (AssertionError | RuntimeException e) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A minimal case for each report in {@code raft-sm/RATIS-REPORTS.md}. Each asserts the <em>wrong</em> behaviour of Ratis, so it fails when
  * Ratis is fixed and the correction can go.
  */
+@InSuite(Suite.FAILOVER)
 class RatisBugsIT extends RatisTestBase {
     @Override
     void configure(RaftProperties properties) {

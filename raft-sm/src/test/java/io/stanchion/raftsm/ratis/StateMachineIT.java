@@ -18,6 +18,8 @@ import io.stanchion.raftsm.model.view.ChannelStatus;
 import io.stanchion.raftsm.model.view.ListPage;
 import io.stanchion.raftsm.model.view.ReplicaView;
 import io.stanchion.raftsm.model.view.SessionStatus;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@InSuite(Suite.RECOVERY)
 class StateMachineIT {
     private static final ByteString CONN_ID = ByteString.copyFromUtf8("connection of alice");
 

@@ -16,7 +16,9 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.ScheduleStep;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Random TTLs, markers and schedules, on a simple model and on two replicas: one is restored from its rows all the time, and one has a real store
  * that crashes. The steps of the leader arrive late, and more than once.
  */
+@InSuite(Suite.SIMULATION)
 class MessageTimersSimulationTest {
     private static final long SECOND = StreamWorkload.SECOND;
     private static final long MARKER_SECONDS = 3;

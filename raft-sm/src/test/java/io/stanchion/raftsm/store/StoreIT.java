@@ -21,7 +21,9 @@ import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.version.DataFormat;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.SeededTest;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.WriteBatch;
 
+@InSuite(Suite.RECOVERY)
 class StoreIT {
     private static final StoreSettings SMALL = new StoreSettings(4000, 10_000, 1000, 1 << 16, 1 << 20, 100);
     private static final int MESSAGES_MAX = 200;

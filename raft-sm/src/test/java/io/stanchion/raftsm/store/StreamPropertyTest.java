@@ -29,7 +29,9 @@ import io.stanchion.raftsm.model.FilterMatches;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.store.StreamModel.Stored;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Applies random commands to a simple model and to three replicas: one in memory that is restored from its rows all the time, and two on real
  * stores that crash, one of them encrypted. Replies, digests and all reads must agree.
  */
+@InSuite(Suite.SIMULATION)
 class StreamPropertyTest {
     private static final Encryption ENCRYPTION = Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
 

@@ -18,7 +18,9 @@ import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.Tiers;
 import io.stanchion.raftsm.model.limits.TierPolicy;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients change a stream and a channel between any two steps of the offloader and the collector. The leader crashes or is deposed at any step, and
  * the channel is converted on the way. Each replica must return every stored message, and no object may be left at the end.
  */
+@InSuite(Suite.SIMULATION)
 class TierSimulationTest {
     private static final int STEPS = 150;
     private static final String CHANNEL = "orders";

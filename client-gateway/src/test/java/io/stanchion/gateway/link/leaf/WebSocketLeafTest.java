@@ -18,6 +18,8 @@ import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.security.jwt.ScriptedCallout;
 import io.stanchion.gateway.security.ocsp.OcspPeerSettings;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Who may link at the port for WebSockets. */
 @Execution(ExecutionMode.CONCURRENT)
+@InSuite(Suite.LINKS)
 class WebSocketLeafTest {
     private static final String REFUSED = "-ERR 'Authorization Violation'";
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
+import io.stanchion.testkit.Suite;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verdicts on peers, with responses of OpenSSL and a clock that can jump. */
+@InSuite(Suite.SECURITY)
 class OcspPeerCheckTest extends OcspTestBase {
     private volatile Duration ahead = Duration.ZERO;
     private OcspService service = newService();

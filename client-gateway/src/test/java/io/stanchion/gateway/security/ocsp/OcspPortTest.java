@@ -23,9 +23,11 @@ import io.stanchion.gateway.security.tls.ServerTls;
 import io.stanchion.gateway.security.tls.TlsLoader;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority;
 import io.stanchion.testkit.OpensslAuthority.Answer;
+import io.stanchion.testkit.Suite;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Staples and checks at a real port, and the renewal of staples with a clock that can jump. */
+@InSuite(Suite.SECURITY)
 class OcspPortTest extends OcspTestBase {
     private volatile Duration ahead = Duration.ZERO;
     private final OcspService service = new OcspService(() -> Instant.now().plus(ahead), new LimitCounters());

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 class SharedSecretTlsTest {
     private static final String SECRET = "what only the nodes know";
 
-    private final TlsIdentity own = SharedSecretTls.identity(SECRET, "orders");
+    private static final TlsIdentity OWN = SharedSecretTls.identity(SECRET, "orders");
 
     @Test
     void shouldLetThoseMeetWhoKnowTheSecret() throws Exception {
-        assertThat(Handshakes.meet(SharedSecretTls.identity(SECRET, "orders"), own))
+        assertThat(Handshakes.meet(SharedSecretTls.identity(SECRET, "orders"), OWN))
                 .isTrue();
     }
 
@@ -21,13 +21,13 @@ class SharedSecretTlsTest {
     void shouldRefuseAnotherSecretOnBothSides() throws Exception {
         TlsIdentity untrusted = SharedSecretTls.identity(SECRET + "!", "orders");
 
-        assertThat(Handshakes.meet(untrusted, own)).isFalse();
-        assertThat(Handshakes.meet(own, untrusted)).isFalse();
+        assertThat(Handshakes.meet(untrusted, OWN)).isFalse();
+        assertThat(Handshakes.meet(OWN, untrusted)).isFalse();
     }
 
     @Test
     void shouldRefuseAnotherClusterWithTheSameSecret() throws Exception {
-        assertThat(Handshakes.meet(SharedSecretTls.identity(SECRET, "invoices"), own))
+        assertThat(Handshakes.meet(SharedSecretTls.identity(SECRET, "invoices"), OWN))
                 .isFalse();
     }
 
@@ -43,7 +43,7 @@ class SharedSecretTlsTest {
 
     @Test
     void shouldMakeACertificateThatIsTheSameEverywhereAndForEver() throws Exception {
-        X509Certificate certificate = own.certificate();
+        X509Certificate certificate = OWN.certificate();
 
         certificate.checkValidity();
         certificate.verify(certificate.getPublicKey());

@@ -7,6 +7,8 @@ import io.stanchion.gateway.security.Handshakes;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
 import io.stanchion.gateway.security.tls.TlsIdentity.Files;
 import io.stanchion.gateway.security.tls.TlsIdentity.Named;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Identities from files, with certificates as {@link CertificateAuthority} makes them. */
+@InSuite(Suite.SECURITY)
 class TlsIdentityTest {
     @TempDir
     private static Path directory;

@@ -12,6 +12,8 @@ import io.stanchion.node.storage.RaftLogStartupCheck;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.ratis.LogBudget;
 import io.stanchion.raftsm.store.CorruptStoreException;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.parallel.Execution;
 
 /** The log of a real group: who leads, and what a member has that was away. */
 @Execution(CONCURRENT)
+@InSuite(Suite.FAILOVER)
 class RaftNodeIT extends RaftGroupTestBase {
     /** Nothing of the log is kept behind a snapshot. */
     private static final LogBudget KEEP_NOTHING = new LogBudget(1 << 30, 0, Long.MAX_VALUE);

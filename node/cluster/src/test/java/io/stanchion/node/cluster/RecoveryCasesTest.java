@@ -13,6 +13,8 @@ import io.stanchion.proto.peer.Watermark;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.ratis.GroupMember;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * after ten seconds and one election.
  */
 @EnabledOnOs(OS.LINUX) // elsewhere every crash counts as a power failure
+@InSuite(Suite.SIMULATION)
 class RecoveryCasesTest {
 
     /** All nodes had the entries up to here. */

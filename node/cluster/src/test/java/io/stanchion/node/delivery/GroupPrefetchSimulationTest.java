@@ -12,7 +12,9 @@ import io.stanchion.node.raft.TestPublication;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.stan.MsgProto;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Seeds;
+import io.stanchion.testkit.Suite;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Random histories of a queue group with a backlog, whose members get their messages through prefetch buffers. */
+@InSuite(Suite.SIMULATION)
 class GroupPrefetchSimulationTest {
     private static final int STEPS = 3_000;
     private static final int BACKLOG = 400;

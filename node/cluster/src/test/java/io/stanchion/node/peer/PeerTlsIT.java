@@ -10,6 +10,8 @@ import io.stanchion.gateway.security.ocsp.OcspSettings.Stapling;
 import io.stanchion.gateway.security.tls.SharedSecretTls;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.peer.PeerGrpc;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The peer port of a cluster that has a secret. */
+@InSuite(Suite.SECURITY)
 class PeerTlsIT {
     private static final List<String> METHODS = PeerGrpc.getServiceDescriptor().getMethods().stream()
             .map(MethodDescriptor::getFullMethodName)

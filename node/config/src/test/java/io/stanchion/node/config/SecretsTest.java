@@ -9,6 +9,8 @@ import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.settings.SettingDefinitions;
 import io.stanchion.node.config.settings.UnsupportedSetting;
 import io.stanchion.node.config.settings.UnsupportedSettings;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A secret never appears in an error, a warning or the printed configuration, wherever it is written. */
+@InSuite(Suite.SECURITY)
 class SecretsTest {
     private static final String SECRET = "hush40417";
 

@@ -11,11 +11,14 @@ import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
 import io.stanchion.raftsm.store.Store;
 import io.stanchion.raftsm.store.StoreSettings;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process does not wait until its node is taken apart. What the next start needs has to be there all the same. */
+@InSuite(Suite.OPERATIONS)
 class ProcessExitIT {
 
     @TempDir

@@ -8,11 +8,14 @@ import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.OwnLimitsProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.store.MessageReader;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@InSuite(Suite.MODES)
 class LargeMessageCopyIT {
     private static final int DATA_BYTES = 3 << 20;
 

@@ -8,6 +8,8 @@ import io.stanchion.proto.filestore.ClientInfo;
 import io.stanchion.proto.filestore.SubState;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@InSuite(Suite.MODES)
 class SqlRowWriterIT {
     private static final ChannelRow ORDERS = new ChannelRow(1, "orders", 5_000, Long.MAX_VALUE, 0, 0);
 

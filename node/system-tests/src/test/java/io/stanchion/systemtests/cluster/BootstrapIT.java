@@ -2,9 +2,12 @@ package io.stanchion.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes that all may found a cluster form exactly one. */
+@InSuite(Suite.MODES)
 class BootstrapIT extends AutoConfigurationTestBase {
     @Test
     void shouldFormOneClusterOfSeveralFoundersAndTakeBackANodeThatLostItsDisk() throws Exception {

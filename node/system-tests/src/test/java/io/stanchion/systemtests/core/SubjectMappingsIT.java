@@ -9,9 +9,12 @@ import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.SubjectTransform;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.Timeouts;
 import org.junit.jupiter.api.Test;
 
+@InSuite(Suite.JETSTREAM)
 class SubjectMappingsIT {
     private static final String SETTINGS = """
             jetstream: enabled

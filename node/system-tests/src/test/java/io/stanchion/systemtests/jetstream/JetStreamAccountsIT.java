@@ -20,6 +20,8 @@ import io.nats.client.api.Republish;
 import io.nats.client.api.StreamConfiguration;
 import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TestOperator;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which accounts have JetStream, with which limits, and how one account uses that of another. */
 @Execution(CONCURRENT)
+@InSuite(Suite.JETSTREAM)
 class JetStreamAccountsIT {
     private static final String ACCOUNTS = TestCluster.LONG_LOGIN_TIMEOUT + """
             jetstream {}

@@ -8,10 +8,13 @@ import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.systemtests.fixture.StreamArchive;
 import io.stanchion.testkit.Difference;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.List;
 
 /** The backup and the restore of a stream at one server. {@code JetStreamTransferIT} moves streams between servers. */
+@InSuite(Suite.JETSTREAM)
 class JetStreamBackupIT {
     private static StreamArchive takeAway(JetStreamClient js, String name) throws IOException {
         StreamArchive archive = StreamArchive.of(js, name);

@@ -8,11 +8,14 @@ import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.testkit.Difference;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /** Atomic batches, fast batches, counters and the persist mode. */
+@InSuite(Suite.JETSTREAM)
 class JetStreamBatchesIT {
     private static final String ATOMIC = "'allow_atomic':true";
     private static final String FAST = "'allow_batched':true";

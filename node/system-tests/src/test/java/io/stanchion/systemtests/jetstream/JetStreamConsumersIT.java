@@ -10,11 +10,14 @@ import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.testkit.Difference;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
 /** Creating, updating, listing and deleting consumers, and what they mean for the retention of a stream. */
+@InSuite(Suite.JETSTREAM)
 class JetStreamConsumersIT {
     private static final String EXPLICIT = "'ack_policy':'explicit'";
     private static final String PUSH = "'deliver_subject':'d.1'";

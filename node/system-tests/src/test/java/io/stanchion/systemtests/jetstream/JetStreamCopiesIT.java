@@ -10,12 +10,15 @@ import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JsonReply;
 import io.stanchion.testkit.Difference;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 
 /** Subject transforms, republish, mirrors and sources. {@code S} is the origin. */
+@InSuite(Suite.JETSTREAM)
 class JetStreamCopiesIT {
     private static JsonReply updateNamed(JetStreamClient js, String name, String fields) throws IOException {
         return js.api("STREAM.UPDATE." + name, "'name':'" + name + "'," + fields);

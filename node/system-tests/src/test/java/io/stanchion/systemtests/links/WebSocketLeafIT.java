@@ -8,11 +8,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stanchion.systemtests.fixture.LinkedCluster;
 import io.stanchion.systemtests.fixture.MeasuredService;
 import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /** A client behind a WebSocket leaf link calls a measured service at another node of the hub. */
+@InSuite(Suite.LINKS)
 class WebSocketLeafIT {
     @Test
     void shouldMeasureRequestsBeforeAndAfterTheSpokeMovesToADiscoveredNode() throws Exception {

@@ -17,6 +17,8 @@ import io.stanchion.systemtests.fixture.RawSession;
 import io.stanchion.systemtests.fixture.RawStanClient;
 import io.stanchion.systemtests.fixture.RawSubscription;
 import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** NATS Streaming and JetStream on one channel. All tests share one node, and each has channels of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@InSuite(Suite.JETSTREAM)
 class BridgeIT {
     private static final String EXPOSED = "jetstream { expose: \"open.>\" }\nmax_payload: 4MB\n";
 

@@ -14,7 +14,9 @@ import io.stanchion.systemtests.fixture.StanClients;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.Documents;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,6 +35,7 @@ import picocli.CommandLine;
 
 /** Moves a store that nats-streaming-server 0.25.6 has written into running nodes, and looks at it with a client. */
 @Execution(CONCURRENT)
+@InSuite(Suite.OPERATIONS)
 class ImportIT {
     private static final Path STORE = Documents.ROOT.resolve("node/cli/src/test/resources/old-stores/plain");
 

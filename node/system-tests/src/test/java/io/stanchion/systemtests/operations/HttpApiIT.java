@@ -10,6 +10,8 @@ import io.stanchion.systemtests.fixture.ClusterTestBase;
 import io.stanchion.systemtests.fixture.ConnectedTo;
 import io.stanchion.systemtests.fixture.Received;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What an operator can do over HTTP at a cluster with real clients, whichever node is asked. */
+@InSuite(Suite.OPERATIONS)
 class HttpApiIT extends ClusterTestBase {
 
     /** A durable with a window of two that acknowledges nothing, and four messages for it. */

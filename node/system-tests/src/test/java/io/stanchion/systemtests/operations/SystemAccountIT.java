@@ -13,6 +13,8 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes, and an operator who asks all of them through one. */
+@InSuite(Suite.OPERATIONS)
 class SystemAccountIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OPERATOR = """

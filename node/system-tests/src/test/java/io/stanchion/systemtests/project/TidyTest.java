@@ -152,8 +152,8 @@ class TidyTest {
         int start = -1;
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (line.matches(" {4}\\S.*\\(.*|( {4}\\S.*\\{)")
-                    && line.endsWith("{")
+            if (line.endsWith("{")
+                    && line.matches(" {4}\\S.*\\(.*|( {4}\\S.*\\{)")
                     && !line.matches(".*\\b(class|record|interface|enum)\\b.*")) {
                 start = i;
             } else if (line.equals("    }") && start >= 0) {

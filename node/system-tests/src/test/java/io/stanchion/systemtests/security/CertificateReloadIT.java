@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.gateway.security.tls.CertificateAuthority;
 import io.stanchion.gateway.security.tls.CertificateAuthority.Names;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with TLS on every port. Their files are mounted as Kubernetes mounts a secret, and nobody sends a signal. */
+@InSuite(Suite.SECURITY)
 class CertificateReloadIT {
     private static final int PORTS_PER_NODE = 7;
 

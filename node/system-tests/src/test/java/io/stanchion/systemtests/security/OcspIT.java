@@ -5,14 +5,17 @@ import static io.stanchion.testkit.OpensslAuthority.stapledStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.embedded.Stanchion;
+import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.OcspTestBase;
 import io.stanchion.testkit.OpensslAuthority.Answer;
+import io.stanchion.testkit.Suite;
 import java.nio.file.Files;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes with OCSP on the port for clients. {@link OcspPortsIT} covers the other ports. */
+@InSuite(Suite.SECURITY)
 class OcspIT extends OcspTestBase {
     private final int port = LoopbackPorts.free(6);
 

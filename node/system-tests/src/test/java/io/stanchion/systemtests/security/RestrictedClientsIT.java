@@ -25,6 +25,8 @@ import io.stanchion.systemtests.fixture.Received;
 import io.stanchion.systemtests.fixture.StanClients;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restricted users use streaming as usual. A user who knows all their names can neither read nor disturb their sessions. */
+@InSuite(Suite.SECURITY)
 class RestrictedClientsIT {
     private static final String USERS = """
             authorization {

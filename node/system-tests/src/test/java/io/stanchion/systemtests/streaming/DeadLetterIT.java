@@ -12,6 +12,8 @@ import io.stanchion.systemtests.fixture.Received;
 import io.stanchion.systemtests.fixture.Shell;
 import io.stanchion.systemtests.fixture.StanClients;
 import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A client that fails on one message, seen with the public client library, while leaders die. */
+@InSuite(Suite.STREAMING)
 class DeadLetterIT {
     private TestCluster cluster;
     private StanClients clients;

@@ -15,6 +15,8 @@ import io.stanchion.systemtests.fixture.Shell;
 import io.stanchion.systemtests.fixture.StanClients;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Messages above 1 MB among small ones, on one cluster of three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@InSuite(Suite.STREAMING)
 class LargeMessagesIT {
     private static final int MIB = 1 << 20;
 

@@ -15,6 +15,8 @@ import io.stanchion.systemtests.fixture.Received;
 import io.stanchion.systemtests.fixture.StanClients;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits over the wire, on a standalone node and in a cluster. */
 @Execution(CONCURRENT)
+@InSuite(Suite.STREAMING)
 class LimitsIT {
 
     /** Channels are named for what is limited. */

@@ -10,9 +10,12 @@ import io.nats.streaming.StreamingConnection;
 import io.stanchion.systemtests.fixture.Received;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import org.junit.jupiter.api.Test;
 
 /** One partition serves while the cluster of another one has no leader. */
+@InSuite(Suite.MODES)
 class PartitionFailoverIT extends PartitionTestBase {
     @Test
     void shouldServeTheClientsOfOnePartitionWhileAnotherHasNoLeader() throws Exception {

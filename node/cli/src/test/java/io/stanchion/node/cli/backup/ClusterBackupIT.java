@@ -8,6 +8,8 @@ import io.stanchion.raftsm.cipher.Aead;
 import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.store.LogPosition;
+import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 @Execution(CONCURRENT)
+@InSuite(Suite.OPERATIONS)
 class ClusterBackupIT {
     @TempDir
     private Path directory;
