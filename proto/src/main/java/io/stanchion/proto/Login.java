@@ -13,9 +13,11 @@ public record Login(String user, boolean isRestricted) {
     /** A client of another account, or one that has yet to log in. It owns nothing. */
     public static final Login FOREIGN = new Login("", true);
 
+    private static final String REMOTE_PREFIX = "(leaf remote ";
+
     /** The subscribers behind one leaf remote with {@code deny_imports}. Such a link has no user. */
     public static Login ofRemote(String id) {
-        return new Login("(leaf remote " + id + ")", false);
+        return new Login(REMOTE_PREFIX + id + ")", false);
     }
 
     /** Like the constructor, but allocates nothing for a client without a login. */
@@ -31,6 +33,11 @@ public record Login(String user, boolean isRestricted) {
     /** The value for the field {@code restricted_user} of a command. */
     public String restrictedUser() {
         return isRestricted ? user : "";
+    }
+
+    /** See {@link #ofRemote}. */
+    public boolean isOfRemote() {
+        return user.startsWith(REMOTE_PREFIX);
     }
 
     public boolean isAuthenticated() {

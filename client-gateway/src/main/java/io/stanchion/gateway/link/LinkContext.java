@@ -154,6 +154,11 @@ public final class LinkContext {
                 .put("max_payload", limits().payloadMaxBytes());
     }
 
+    /** Whether the INFO of another server is a result of {@link #newInfo}. */
+    public static boolean isOfStanchion(LinkJson info) {
+        return info.text("go").equals("java");
+    }
+
     /** The domain of this node's JetStream: null if JetStream is off, and empty if it has no domain. */
     public @Nullable String jetStreamDomain() {
         return server.clientPort(ConnectionType.STANDARD).info().jetStreamDomain();

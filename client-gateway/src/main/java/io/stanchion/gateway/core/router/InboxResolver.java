@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,9 +13,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Finds the subscriber of an inbox, for {@link Router#destination}. Clients of this cluster come before subscribers behind links. */
 final class InboxResolver {
+    private static final RateLimitedLogger warnings =
+            new RateLimitedLogger(LoggerFactory.getLogger(InboxResolver.class)::warn);
+
     /** Stands for any subscriber if thousands of wildcard patterns would have to be searched. */
     private static final Object ASSUMED = new Object();
 
@@ -58,6 +63,15 @@ final class InboxResolver {
                     Objects.requireNonNullElse(trie.tryMatchByPattern(subject), List.of()),
                     InboxResolver::ofOtherClusters,
                     recipient);
+        }
+        if (found == null
+                && recipient.login().isOfRemote()
+                && exact.get(0).links().members(queueGroup).stream().anyMatch(each -> !each.receivesFor(recipient))) {
+            warnings.write(
+                    "a push consumer does not deliver to a subscriber behind a link, because it was created through another leaf remote,"
+                            + " with the deliver subject in deny_imports; if the URLs or deny_imports of that remote have changed,"
+                            + " let a client of that hub change a setting of the consumer, such as its description subject={}",
+                    subject);
         }
         return destinationOf(found);
     }

@@ -132,6 +132,10 @@ final class LinkInterestView {
     }
 
     private int weight(Subject pattern, Members members, @Nullable Subject group, String spoke) {
+        if (LoopMarker.isOfHub(pattern)) { // never that of a client or a link
+            boolean isOwn = members.local().count(scope -> scope == SubscriptionScope.NODE) > 0;
+            return isOwn && link.kind() == HopKind.SUPER_CLUSTER ? 1 : 0;
+        }
         if (isAnnouncedForTransit(pattern, members)) {
             return 1;
         }

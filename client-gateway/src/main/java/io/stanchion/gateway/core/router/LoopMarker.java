@@ -14,6 +14,7 @@ public final class LoopMarker {
     public static final String PREFIX = "$LDS.";
     private static final Subject START = Subject.of(PREFIX);
     private static final Subject TRANSIT_START = Subject.of(PREFIX + "GW.");
+    private static final Subject HUB_START = Subject.of(PREFIX + "HUB.");
 
     private LoopMarker() {}
 
@@ -25,6 +26,16 @@ public final class LoopMarker {
     /** A marker that reveals a cycle through a hub and a gateway. It closes no link. */
     public static Subject ofTransit(UUID id) {
         return Subject.of(TRANSIT_START.toString() + id);
+    }
+
+    /** A marker that names a hub. Anybody can compute it, so it travels only over a gateway connection between two Stanchion nodes. */
+    public static Subject ofHub(UUID id) {
+        return Subject.of(HUB_START.toString() + id);
+    }
+
+    /** See {@link #ofHub}. */
+    public static boolean isOfHub(Subject pattern) {
+        return pattern.startsWith(HUB_START);
     }
 
     static boolean isOfTransit(Subject pattern) {

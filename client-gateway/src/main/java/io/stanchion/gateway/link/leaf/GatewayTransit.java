@@ -8,11 +8,11 @@ import io.stanchion.gateway.core.account.AccountLink;
 import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.link.Link;
+import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.limit.RateLimitedLogger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -37,15 +37,16 @@ final class GatewayTransit {
     private final ListenerRegistration observer;
     private boolean hasCycle;
 
-    GatewayTransit(Link link, AccountLink hub, String hubCluster, String hubAccount) {
+    /** @param user the login of a hub that dials, because any user can claim the name of a hub; otherwise empty */
+    GatewayTransit(Link link, AccountLink hub, String user, String hubCluster, String hubAccount) {
         this.link = link;
         this.hub = hub;
         this.router = hub.account().router();
-        this.hubMarker = LoopMarker.ofTransit(
-                UUID.nameUUIDFromBytes((hubCluster + "\n" + hubAccount).getBytes(StandardCharsets.UTF_8)));
-        this.subscriptions = Stream.of(linkMarker, hubMarker)
-                .map(marker -> router.subscribe(marker, null, SubscriptionScope.CLUSTER, message -> false))
-                .toList();
+        String name = String.join("\n", user, hubCluster, LinkIdentity.printable(hubAccount));
+        this.hubMarker = LoopMarker.ofHub(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+        this.subscriptions = List.of(
+                router.subscribe(linkMarker, null, SubscriptionScope.CLUSTER, message -> false),
+                router.subscribe(hubMarker, null, SubscriptionScope.NODE, message -> false));
         this.observer = router.observe(this::onInterestChanged);
         update();
     }

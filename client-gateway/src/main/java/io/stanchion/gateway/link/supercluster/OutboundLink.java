@@ -3,6 +3,7 @@ package io.stanchion.gateway.link.supercluster;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
+import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkAccountBinding;
@@ -22,6 +23,7 @@ import java.util.Objects;
  */
 final class OutboundLink extends ClusterLink {
     private final String cluster;
+    private boolean isToStanchion;
 
     OutboundLink(Link link, LinkContext context, LocalCluster local, RemoteClusters remotes, String cluster) {
         super(link, context, local, remotes);
@@ -63,6 +65,7 @@ final class OutboundLink extends ClusterLink {
                 .put("gateway", local.config().name())
                 .putCredentials(local.config().loginAt(Objects.requireNonNull(link.url()))));
         link.sendInfo(local.newInfo(local.addresses()));
+        isToStanchion = LinkContext.isOfStanchion(info);
         establish(info, "", this::forward);
         // The protocol does not confirm a login, but a server that refuses it sends no PONG.
         var unused = link.roundTrip().thenRun(() -> {
@@ -111,9 +114,14 @@ final class OutboundLink extends ClusterLink {
         if (binding == null && line.weight() > 0 && context.learnedAccounts().tryAdd(account)) {
             binding = link.binding(account);
         }
-        if (binding != null) {
+        if (binding != null && !mayBeForged(line.pattern())) {
             binding.onInterest(line);
         }
+    }
+
+    /** A nats-server announces any subscription of its users. They must not divert or stop routed replies, or feign a cycle. */
+    private boolean mayBeForged(Subject pattern) {
+        return RoutedReplyPrefix.isReserved(pattern) || (LoopMarker.isOfHub(pattern) && !isToStanchion);
     }
 
     @Override

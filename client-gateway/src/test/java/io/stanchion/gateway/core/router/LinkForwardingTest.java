@@ -22,9 +22,11 @@ import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
+import io.stanchion.testkit.AuditLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,35 @@ class LinkForwardingTest {
         assertThat(hub.announced).isEmpty();
         assertThat(far.sent).containsExactly("down.served", "jobs [q]");
         assertThat(hub.sent).containsExactly("up.standby");
+    }
+
+    @Test
+    void shouldLetNeitherAClientNorALinkAnnounceTheMarkerOfAHub() {
+        Subject marker = LoopMarker.ofHub(new UUID(0, 0));
+        RecordingLink far = link(HopKind.SUPER_CLUSTER).announcing();
+        router.subscribe(marker, null, SubscriptionScope.CLUSTER, message -> false);
+        leaf("a").subscribe(marker.toString());
+        link(HopKind.ROUTE).subscribe(marker.toString());
+        assertThat(far.announced).isEmpty();
+
+        router.subscribe(marker, null, SubscriptionScope.NODE, message -> false);
+
+        assertThat(far.announced).containsOnlyKeys(marker.toString());
+    }
+
+    @Test
+    void shouldWarnIfAPushConsumerBelongsToAnotherRemoteThanItsSubscriber() {
+        var former = AuthorizedRecipient.ofJetStream(
+                new Login(Login.ofRemote("former").user(), true), true);
+        try (AuditLines log = new AuditLines(InboxResolver.class)) {
+            assertThat(router.boundDestination(INBOX, null, former)).isNull();
+            assertThat(log.lines()).isEmpty();
+
+            link(HopKind.HUB).subscribe("inbox");
+
+            assertThat(router.boundDestination(INBOX, null, former)).isNull();
+            assertThat(log.lines()).singleElement().asString().contains("another leaf remote", "subject=inbox");
+        }
     }
 
     @Test

@@ -11,11 +11,19 @@ import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.account.Accounts;
+import io.stanchion.gateway.link.ClusterName;
+import io.stanchion.gateway.link.JetStreamWarnings;
+import io.stanchion.gateway.link.LinkContext;
+import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
+import io.stanchion.gateway.net.GatewayConfig;
+import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
+import io.stanchion.testkit.AuditLines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -127,6 +135,36 @@ class DialledLeafDialectTest {
         deliverForRemote(own.build().id() + " A", "admin.own");
 
         assertThat(hub.readLine()).isEqualTo("LMSG admin.own 0");
+    }
+
+    @Test
+    void shouldWarnIfAnotherNodeHasOtherUrlsForARemoteWithDenyImports() throws Exception {
+        GatewayConfig gateway = GatewayConfig.builder()
+                .address(LeafNetwork.LOOPBACK, 0)
+                .threads(1)
+                .jetStream("edge")
+                .build();
+        NatsServer server = network.add(NatsServer.start(gateway, new Accounts(), () -> false, () -> true));
+        NodeMetadata own = nodeWithRemote(server, "hub:1");
+        try (AuditLines log = new AuditLines(JetStreamWarnings.class)) {
+            own.setPeer("b", nodeWithRemote(server, "nats://b:secret@hub:1").own());
+            assertThat(log.lines()).noneMatch(line -> line.contains("the same URLs"));
+
+            own.setPeer("c", nodeWithRemote(server, "hub:2").own());
+
+            assertThat(log.lines()).anyMatch(line -> line.contains("the same URLs"));
+        }
+    }
+
+    /** The node does not dial. */
+    private NodeMetadata nodeWithRemote(NatsServer server, String url) throws IOException {
+        var context = new LinkContext(server, new NodeMetadata(), () -> new ClusterName("c", false), () -> "c");
+        network.add(new LeafNodeService(
+                context,
+                config(
+                        Listener.OFF,
+                        remote(url).denyImports(subjects("admin.>")).build())));
+        return context.facts();
     }
 
     private void deliverForRemote(String id, String subject) {

@@ -11,6 +11,8 @@ import static org.awaitility.Awaitility.await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
 import io.stanchion.gateway.link.Resources;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +98,22 @@ class SuperClusterProtocolTest {
         }
 
         assertThat(far.await("RMSG")).isEqualTo("RMSG A $JS.there.API.STREAM.DELETE.S 0");
+    }
+
+    @Test
+    void shouldLetNoUserOfANatsServerChangeTheRoutesOfRepliesOrFeignACycle() throws Exception {
+        ServerSocket port = listen();
+        TestNode node = named("near").dialling("far", port.getLocalPort()).start(resources);
+        Subject ofFar = RoutedReplyPrefix.patternOfCluster("far");
+        Subject ofNear = RoutedReplyPrefix.patternOfCluster("near");
+        Subject marker = LoopMarker.ofHub(new UUID(0, 0));
+
+        accept(port, info("far"), "RS+ A " + ofFar, "RS- A " + ofFar, "RS+ A " + ofNear, "RS+ A " + marker)
+                .sync();
+
+        assertThat(List.of(ofFar, ofNear, marker))
+                .filteredOn(node.server.accounts().named("A").router()::isAnnouncedByOtherCluster)
+                .containsExactly(ofFar);
     }
 
     @Test
