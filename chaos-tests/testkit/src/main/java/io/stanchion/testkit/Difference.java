@@ -653,7 +653,7 @@ public enum Difference {
     MQTT_OVER_LINKS(
             Area.MQTT,
             "Shares sessions between the clusters of a super-cluster, and can keep them in the `js_domain` of another server.",
-            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A device that changes its cluster starts without its subscriptions and backlog, and gets them only when it returns. A change during a QoS 2 exchange can lose a later message. The node warns at startup. A leaf node with MQTT does not start without its own JetStream.",
+            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A device that changes its cluster starts without its subscriptions and backlog, and gets them only when it returns. The node warns at startup. A leaf node with MQTT does not start without its own JetStream.",
             "A session is stored through the log of its cluster. Clusters share no log that could decide which of them has a session."),
     MQTT_LINK_SUBJECTS(
             Area.MQTT,
@@ -675,6 +675,11 @@ public enum Difference {
             "Passes a message with QoS 2 on at its PUBREL.",
             "Passes it on at its PUBLISH.",
             "MQTT allows both, and the message is stored only once."),
+    MQTT_REUSED_PACKET_ID(
+            Area.MQTT,
+            "Acknowledges and drops each QoS 2 message whose packet ID has had no PUBREL.",
+            "On a later connection, takes it as a new message if its topic or payload differs. A node with gateways also does so if the DUP flag is not set.",
+            "A device that has restarted or changed its cluster uses the ID for a new message, which must not be lost."),
     MQTT_MAPPED_WILL(
             Area.MQTT,
             "Does not apply the subject mappings of a named account to wills.",

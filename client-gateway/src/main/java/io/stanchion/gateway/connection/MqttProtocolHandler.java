@@ -319,7 +319,9 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         operations.countReceived(payloadBytes);
         int id = packet.variableHeader().packetId();
         if (match != null && client.mayPublish(match)) {
-            inbound.onPublish(ApplicationMessage.of(match.subject(), packet.payload(), qos, retain), id);
+            inbound.onPublish(
+                    ApplicationMessage.of(match.subject(), packet.payload(), qos, retain),
+                    new InboundMessages.Header(subject, id, packet.fixedHeader().isDup()));
         } else {
             inbound.onDropped(qos, id);
         }

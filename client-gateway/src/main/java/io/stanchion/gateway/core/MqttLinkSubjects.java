@@ -116,12 +116,16 @@ public final class MqttLinkSubjects {
     }
 
     public static String checksum(Subject subject, ByteBuffer... more) {
+        return Integer.toHexString(crc(subject, more));
+    }
+
+    public static int crc(Subject subject, ByteBuffer... more) {
         CRC32C checksum = new CRC32C();
         checksum.update(subject.array());
         for (ByteBuffer part : more) {
             checksum.update(part);
         }
-        return Long.toHexString(checksum.getValue());
+        return (int) checksum.getValue();
     }
 
     /** @param messageId empty for none */

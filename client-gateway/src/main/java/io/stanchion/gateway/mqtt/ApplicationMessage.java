@@ -60,11 +60,11 @@ public record ApplicationMessage(
                 content.readerIndex() + message.headerBytes(), content.readableBytes() - message.headerBytes());
     }
 
-    /** Of the subject and the payload. */
-    String checksum() {
+    /** Of the given subject and the payload. */
+    int checksum(Subject under) {
         return largePayload == null
-                ? MqttLinkSubjects.checksum(subject, payload.asReadOnlyByteBuffer())
-                : MqttLinkSubjects.checksum(subject, largePayload.nioBuffers());
+                ? MqttLinkSubjects.crc(under, payload.asReadOnlyByteBuffer())
+                : MqttLinkSubjects.crc(under, largePayload.nioBuffers());
     }
 
     int payloadBytes() {

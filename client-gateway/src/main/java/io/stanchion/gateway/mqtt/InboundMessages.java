@@ -1,9 +1,10 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.gateway.core.Subject;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.mqtt.SessionRecord;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -13,29 +14,40 @@ public final class InboundMessages {
     private static final int WAITING_BYTES_MAX = 1 << 20;
 
     private static final int ANSWER_BYTES = 512;
-    static final int PACKET_ID_BYTES = 80;
+    static final int PACKET_ID_BYTES = 104;
+    private static final int UNKNOWN_CHECKSUM = 0;
 
     private final SessionContext context;
     private final SessionWriter writer;
     private final String sessionId;
     private final OrderedActions answers;
-    private final Set<Integer> received;
+    private final Map<Integer, Received> received = new TreeMap<>();
     private long receivedTotal;
     private int waitingBytes;
     private int admittedBytes;
     private boolean isPaused;
+
+    /** Of a PUBLISH packet. The subject is not mapped, because a weighted mapping can give a repeat another subject. */
+    public record Header(Subject subject, int packetId, boolean isDup) {}
+
+    /** A QoS 2 message that has had no PUBREL. */
+    private record Received(int checksum, boolean isFromEarlierConnection) {}
 
     InboundMessages(SessionContext context, SessionWriter writer, SessionRecord stored) {
         this.context = context;
         this.writer = writer;
         this.sessionId = stored.getId();
         this.answers = new OrderedActions(context);
-        this.received = new TreeSet<>(stored.getReceivedList());
+        for (int i = 0; i < stored.getReceivedCount(); i++) {
+            int checksum = i < stored.getReceivedChecksumsCount() ? stored.getReceivedChecksums(i) : UNKNOWN_CHECKSUM;
+            received.put(stored.getReceived(i), new Received(checksum, true));
+        }
         this.receivedTotal = stored.getReceivedTotal();
     }
 
     void addTo(SessionRecord.Builder record) {
-        record.addAllReceived(received).setReceivedTotal(receivedTotal);
+        received.forEach((packetId, each) -> record.addReceived(packetId).addReceivedChecksums(each.checksum));
+        record.setReceivedTotal(receivedTotal);
     }
 
     /**
@@ -63,24 +75,29 @@ public final class InboundMessages {
     }
 
     /** The message is routed first. So a stream that captures it has it in the log before the client gets its answer. */
-    public void onPublish(ApplicationMessage message, int packetId) {
+    public void onPublish(ApplicationMessage message, Header header) {
+        int packetId = header.packetId;
         CompletableFuture<?> stored = OrderedActions.NOW;
         if (message.qos() < 2) {
             route(message, "");
             stored = message.qos() == 0 ? stored : context.store.store(message);
-        } else if (!received.contains(packetId)) {
-            if (!context.tryGrow(PACKET_ID_BYTES)) {
+        } else if (!isRepeat(message, header)) {
+            if (received.remove(packetId) == null && !context.tryGrow(PACKET_ID_BYTES)) {
                 context.client.close(SessionException.outOfMemory());
                 return;
             }
+            int checksum = message.checksum(header.subject);
+            int mappedChecksum =
+                    header.subject.equals(message.subject()) ? checksum : message.checksum(message.subject());
             // A client repeats its messages in order. So if the commit fails, the repeat gets the same ID.
-            String messageId = sessionId + "." + (receivedTotal + 1) + "." + packetId + "." + message.checksum();
+            String messageId =
+                    sessionId + "." + (receivedTotal + 1) + "." + packetId + "." + Integer.toHexString(mappedChecksum);
             route(message, messageId);
             if (message.largePayload() == null) {
-                remember(packetId);
+                remember(packetId, checksum);
                 stored = writer.commitWith(message);
             } else {
-                stored = storeLarge(message, messageId, packetId);
+                stored = storeLarge(message, messageId, packetId, checksum);
             }
         }
         ApplicationMessage retained = message.toRetained();
@@ -89,19 +106,32 @@ public final class InboundMessages {
                 ackOf(message.qos(), packetId));
     }
 
-    private void remember(int packetId) {
-        received.add(packetId);
+    /**
+     * Between two connections, a device may forget an exchange, or finish it in another cluster. It then uses the ID for a new message. A repeat must
+     * have the DUP flag [MQTT-3.3.1-1], but nats-server does not require that. So the flag counts only where devices can change their cluster.
+     */
+    private boolean isRepeat(ApplicationMessage message, Header header) {
+        Received known = received.get(header.packetId);
+        if (known == null || !known.isFromEarlierConnection) {
+            return known != null;
+        }
+        return (header.isDup || !context.options.hasGateways())
+                && (known.checksum == UNKNOWN_CHECKSUM || known.checksum == message.checksum(header.subject));
+    }
+
+    private void remember(int packetId, int checksum) {
+        received.put(packetId, new Received(checksum, false));
         receivedTotal++;
     }
 
     /** A large message does not fit into an atomic batch, so its packet ID follows it. The connection is paused while the message is kept. */
-    private CompletableFuture<?> storeLarge(ApplicationMessage message, String messageId, int packetId) {
+    private CompletableFuture<?> storeLarge(ApplicationMessage message, String messageId, int packetId, int checksum) {
         Runnable release = message.keep();
         return writer.commitIfPersistent()
                 .thenCompose(earlier -> context.store.store(message, messageId))
                 .thenComposeAsync(
                         done -> {
-                            remember(packetId);
+                            remember(packetId, checksum);
                             return CompletableFuture.allOf(
                                     context.isClosed() ? OrderedActions.NOW : writer.commitIfPersistent());
                         },
@@ -116,7 +146,7 @@ public final class InboundMessages {
 
     /** After PUBCOMP the client may use the ID for another message, which must not be taken for a repeat. */
     public void onRelease(int packetId) {
-        boolean isKnown = received.remove(packetId);
+        boolean isKnown = received.remove(packetId) != null;
         context.shrink(isKnown ? PACKET_ID_BYTES : 0);
         answer(isKnown ? writer.commitIfPersistent() : OrderedActions.NOW, Packets.ack(Packets.PUBCOMP, packetId));
     }

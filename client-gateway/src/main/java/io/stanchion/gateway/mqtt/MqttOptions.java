@@ -17,7 +17,12 @@ public record MqttOptions(
         Duration openTimeout,
         int streamReplicas,
         boolean rejectsQos2Publish,
-        boolean downgradesQos2Subscribe) {
-    public static final MqttOptions DEFAULTS =
-            new MqttOptions(Duration.ofSeconds(30), 1024, Duration.ZERO, Duration.ofSeconds(5), 0, false, false);
+        boolean downgradesQos2Subscribe,
+        PacketIdShare packetIds) {
+    public static final MqttOptions DEFAULTS = new MqttOptions(
+            Duration.ofSeconds(30), 1024, Duration.ZERO, Duration.ofSeconds(5), 0, false, false, PacketIdShare.ALL);
+
+    boolean hasGateways() {
+        return !packetIds.equals(PacketIdShare.ALL);
+    }
 }

@@ -25,7 +25,12 @@ public final class MqttSession {
 
     /** The record without the lists, which the parts of the session keep. */
     static SessionRecord identityOf(SessionRecord record) {
-        return record.toBuilder().clearFilters().clearReceived().clearInFlight().build();
+        return record.toBuilder()
+                .clearFilters()
+                .clearReceived()
+                .clearReceivedChecksums()
+                .clearInFlight()
+                .build();
     }
 
     /** What the lists of a record take in a session. */

@@ -3,6 +3,7 @@ package io.stanchion.gateway.mqtt;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.mqtt.InFlightRecord;
 import io.stanchion.proto.mqtt.SessionRecord;
 import java.util.LinkedHashMap;
@@ -133,10 +134,7 @@ public final class OutboundMessages {
         } else if (qos == 0) {
             afterOutput(() -> write(topic, message, 0, 0, 0));
             settle(position);
-        } else if (byId.size() < IN_FLIGHT_MAX && context.tryGrow(IN_FLIGHT_BYTES)) {
-            do {
-                lastPacketId = lastPacketId % PACKET_ID_MAX + 1;
-            } while (byId.containsKey(lastPacketId));
+        } else if (byId.size() < IN_FLIGHT_MAX && tryAdvancePacketId(qos) && context.tryGrow(IN_FLIGHT_BYTES)) {
             InFlight added = add(lastPacketId, qos, position);
             output.add(
                     qos == 2 || consumer == RETAINED ? writer.commitIfPersistent() : OrderedActions.NOW,
@@ -145,6 +143,18 @@ public final class OutboundMessages {
             return false;
         }
         return true;
+    }
+
+    private boolean tryAdvancePacketId(int qos) {
+        PacketIdShare share = qos == 2 ? context.options.packetIds() : PacketIdShare.ALL;
+        for (int i = 0; i < PACKET_ID_MAX; i++) {
+            lastPacketId = lastPacketId % PACKET_ID_MAX + 1;
+            if (share.contains(lastPacketId) && !byId.containsKey(lastPacketId)) {
+                return true;
+            }
+        }
+        context.record(Limit.MQTT_BUFFER, "an MQTT session waits for a free packet ID account={} user={}");
+        return false;
     }
 
     /** Runs an action when all that was sent so far is written to the connection. */

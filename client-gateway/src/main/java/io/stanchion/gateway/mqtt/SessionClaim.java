@@ -243,7 +243,8 @@ public final class SessionClaim {
     private SessionRecord claimed(SessionRecord.Builder record) {
         Login login = context.client.publisher().login();
         if (!record.getImported() && !record.getUser().equals(login.user())) {
-            record.clearReceived(); // otherwise the former user could make new QoS 2 messages pass as repeats
+            // Otherwise the former user could make new QoS 2 messages pass as repeats.
+            record.clearReceived().clearReceivedChecksums();
         }
         record.setConnection(connection).setUser(login.user()).clearWill().clearImported();
         ApplicationMessage will = request.will;

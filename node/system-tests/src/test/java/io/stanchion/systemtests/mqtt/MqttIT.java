@@ -48,6 +48,9 @@ class MqttIT extends MqttTestBase {
             assertThat(reader.expect("a/b=sent q2 dup")).isEqualTo(sent);
             reader.expect("a/b=new q2");
             bystander.expect("a/b=new q1");
+            writer.publish("a", "released", 2, 0, 1).expect("PUBREC 1");
+            writer.publish("a", "reused", 2, 0, 1).expect("PUBREC 1");
+            reader.expect("a=reused q2");
 
             subscribed(connect(others.get(0), CLEAN, "reader"), "+/b", 0).expect("a/b=sent q0 retained");
             reader.expectEnd();

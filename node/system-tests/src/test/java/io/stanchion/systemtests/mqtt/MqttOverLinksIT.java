@@ -1,6 +1,7 @@
 package io.stanchion.systemtests.mqtt;
 
 import static io.stanchion.testkit.RawMqttClient.CLEAN;
+import static io.stanchion.testkit.RawMqttClient.DUP;
 import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
 import static io.stanchion.testkit.RawMqttClient.PUBACK;
 import static io.stanchion.testkit.RawMqttClient.PUBCOMP;
@@ -26,6 +27,7 @@ import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -105,6 +107,31 @@ class MqttOverLinksIT extends MqttTestBase {
             RawMqttClient device = resume(home, "device");
             device.expect("a=before q1");
             device.expect("a=meanwhile q1");
+        }
+    }
+
+    @Test
+    void shouldLoseNoMessageToThePacketIdOfAnInterruptedExchange() throws Exception {
+        LinkKind kind = LinkKind.SUPER_CLUSTER;
+        try (TestCluster near = startNear(kind, 1);
+                TestCluster far = TestCluster.startWith(inDomain("far") + farSide(kind), 1, NO_STREAMING)) {
+            int home = portOf(near.awaitLeader());
+            int away = portOf(far.awaitLeader());
+            RawMqttClient atHome = subscribed(connect(home, PERSISTENT, "reader"), "a", 2);
+            RawMqttClient abroad = subscribed(connect(away, PERSISTENT, "reader"), "a", 2);
+            awaitPath(home, away);
+
+            connect(home, PERSISTENT, "device").publish("a", "same", 2, 0, 1).expect("PUBREC 1");
+            resume(home, "device").publish("a", "same", 2, DUP, 1).expect("PUBREC 1"); // the only repeat
+            resume(home, "device").publish("a", "same", 2, 0, 1).expect("PUBREC 1");
+            resume(home, "device").publish("a", "other", 2, DUP, 1).expect("PUBREC 1");
+
+            List<Integer> packetIds = new ArrayList<>();
+            for (String expected : List.of("a=same q2", "a=same q2", "a=other q2")) {
+                packetIds.add(atHome.expect(expected));
+                packetIds.add(abroad.expect(expected));
+            }
+            assertThat(packetIds).doesNotHaveDuplicates();
         }
     }
 
@@ -248,7 +275,7 @@ class MqttOverLinksIT extends MqttTestBase {
         RawMqttClient reader = resume(to, "large");
         for (String payload : payloads) {
             RawMqttClient.Packet next = reader.read();
-            while (!next.isPublish() || (next.type() & RawMqttClient.DUP) != 0) {
+            while (!next.isPublish() || (next.type() & DUP) != 0) {
                 next = (next.isPublish() ? reader : reader.send(PUBCOMP, next.id())).read();
             }
             assertThat(next.body().equals(payload))

@@ -1,6 +1,8 @@
 package io.stanchion.node.config.settings;
 
+import io.stanchion.gateway.link.supercluster.RemoteClusterConfig;
 import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.mqtt.PacketIdShare;
 import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.gateway.security.tls.TlsSettings;
 import io.stanchion.node.config.ReloadScope;
@@ -94,7 +96,17 @@ final class MqttSettings {
                         values.get(API_TIMEOUT).isZero() ? DEFAULTS.openTimeout() : values.get(API_TIMEOUT),
                         values.get(STREAM_REPLICAS),
                         values.get(REJECT_QOS2),
-                        values.get(DOWNGRADE_QOS2)));
+                        values.get(DOWNGRADE_QOS2),
+                        packetIds(values)));
+    }
+
+    private static PacketIdShare packetIds(SettingValues values) {
+        List<String> listed = values.get(SuperClusterSettings.REMOTES).stream()
+                .map(RemoteClusterConfig::name)
+                .toList();
+        return SuperClusterSettings.areOn(values)
+                ? PacketIdShare.of(values.get(SuperClusterSettings.NAME), listed)
+                : PacketIdShare.ALL;
     }
 
     static void check(SettingValues values, ConfigErrors errors) {
@@ -104,7 +116,7 @@ final class MqttSettings {
         if (SuperClusterSettings.areOn(values)) {
             errors.warn(
                     values.locationOf(PORT),
-                    "mqtt: a session does not move between the clusters of a super-cluster, so a device that changes its cluster misses its subscriptions and its backlog until it returns, and can lose a QoS 2 message; give each device the addresses of one cluster");
+                    "mqtt: a session does not move between the clusters of a super-cluster, so a device that changes its cluster misses its subscriptions and its backlog until it returns; give each device the addresses of one cluster");
         }
         String domain = values.get(DOMAIN);
         if (!JetStreamBlock.isOn(values)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stanchion.gateway.mqtt.MqttOptions;
+import io.stanchion.gateway.mqtt.PacketIdShare;
 import io.stanchion.gateway.net.MqttConfig;
 import io.stanchion.node.config.ConfigFile;
 import java.nio.file.Path;
@@ -32,7 +33,14 @@ class MqttSettingsTest {
         assertThat(mqtt.host() + ":" + mqtt.port()).isEqualTo("10.0.0.1:1883");
         assertThat(mqtt.options())
                 .isEqualTo(new MqttOptions(
-                        Duration.ofMinutes(1), 1024, Duration.ofHours(1), Duration.ofSeconds(5), 3, true, false));
+                        Duration.ofMinutes(1),
+                        1024,
+                        Duration.ofHours(1),
+                        Duration.ofSeconds(5),
+                        3,
+                        true,
+                        false,
+                        PacketIdShare.ALL));
         assertThat(requireNonNull(mqtt.authenticator()).isRequired()).isTrue();
     }
 
