@@ -18,8 +18,12 @@ final class UnclaimedMessagesTest extends JetStreamConsumerFixture {
         createStream(StreamConfig.Retention.LIMITS);
         publish("s.a", "s.b", "s.b", "s.b");
         leader.apply(StreamLog.put("other", explicit().setDurableName("other").setFilterSubject("s.other")));
-        leader.apply(StreamLog.command(StreamCommand.newBuilder()
-                .setUpdate(StreamLog.streamConfig().setRetention(StreamConfig.Retention.INTEREST))));
+        setRetention(StreamConfig.Retention.INTEREST);
+    }
+
+    private void setRetention(StreamConfig.Retention retention) {
+        leader.apply(StreamLog.command(
+                StreamCommand.newBuilder().setUpdate(StreamLog.streamConfig().setRetention(retention))));
     }
 
     private void consumeAll() {
@@ -49,6 +53,43 @@ final class UnclaimedMessagesTest extends JetStreamConsumerFixture {
         consumeAll();
 
         assertThat(forwarded).extracting(JetStreamLeader.Sent::sequence).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(log.content().messages()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"s.a", "s.*", "''"})
+    void shouldKeepAPassedMessageThatANewFilterMatches(String filter) {
+        put(explicit().setFilterSubject("s.b"));
+        consumeAll();
+        put(explicit().setFilterSubject(filter));
+        publish("s.a");
+        consumeAll();
+        assertThat(log.content().messages()).isOne();
+
+        leader.apply(StreamLog.reset("C", 1));
+        consumeAll();
+
+        assertThat(forwarded).extracting(JetStreamLeader.Sent::sequence).containsExactly(1L);
+        assertThat(log.content().messages()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldRemoveTheAcknowledgedMessagesOfAConsumerWhoseFilterChangedBeforeTheUpdate(boolean isReported) {
+        setRetention(StreamConfig.Retention.LIMITS);
+        put(explicit());
+        pull("i", batch(4));
+        after(0);
+        ack(1);
+        commit();
+        put(explicit().setFilterSubject("s.*"));
+        if (isReported) {
+            commit();
+        }
+        setRetention(StreamConfig.Retention.INTEREST);
+        forwarded.forEach(sent -> ack(sent.sequence()));
+        commit();
+
         assertThat(log.content().messages()).isZero();
     }
 

@@ -376,8 +376,8 @@ public enum Difference {
             "No present consumer would get that message. The content of the stream does not depend on when a cleanup runs."),
     UNCLAIMED_AFTER_LATE_START(
             Area.STREAMS,
-            "Removes a message that an update to `interest` has kept as soon as a consumer with any deliver policy acknowledges it.",
-            "Keeps that message if the consumer has `last` or `last_per_subject`. After a reset or a change of its filter, that can hold for each policy except `all`.",
+            "Removes a message that an update to `interest` has kept as soon as a consumer with any deliver policy acknowledges it, or is reset beyond it.",
+            "Keeps that message if the consumer has `last` or `last_per_subject`. Can also keep it if the consumer has skipped it, and has a changed filter or another policy than `all`.",
             "Only the leader knows which messages such a consumer has skipped, and those must stay for their own consumer."),
     MULTI_LAST_BEYOND_END(
             Area.STREAMS,

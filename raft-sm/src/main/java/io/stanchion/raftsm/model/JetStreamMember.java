@@ -155,11 +155,25 @@ public final class JetStreamMember extends StoredRow {
         return sequence > record.getFilteredSince() && !needs(sequence);
     }
 
-    /** This consumer may have skipped earlier messages at its start, so it is no reason to remove those that {@link Stream#keepsUnclaimed}. */
+    /**
+     * This consumer may have skipped earlier messages, at its start or with a former filter. So it is no reason to remove those that
+     * {@link Stream#keepsUnclaimed}.
+     */
     long firstClaimed() {
+        if (record.getFilterChanges() > 0) {
+            return record.getFilteredSince() + 1;
+        }
         return config().getDeliverPolicy() == ConsumerConfig.DeliverPolicy.DELIVER_ALL
                 ? 1
                 : Math.min(record.getFilteredSince(), record.getLastAtCreation()) + 1;
+    }
+
+    /** As in nats-server, an update to {@code interest} takes all matching messages that this consumer has passed as acknowledged. */
+    void claimAll() {
+        if (record.getFilteredSince() > 0) {
+            record = record.toBuilder().clearFilteredSince().build();
+            changed();
+        }
     }
 
     /** Takes the configuration and the owner of an update. Returns whether the filter has changed. */
@@ -191,8 +205,10 @@ public final class JetStreamMember extends StoredRow {
         boolean knowsFilter = report.getFilterChanges() == record.getFilterChanges();
         boolean isFirstWithFilter =
                 knowsFilter && report.getFilterChanges() != record.getProgress().getFilterChanges();
+        boolean claimsAll = record.getFilteredSince() == 0 && stream.keepsUnclaimed(1);
         record = record.toBuilder()
-                .setFilteredSince(isFirstWithFilter ? report.getFilteredSince() : record.getFilteredSince())
+                .setFilteredSince(
+                        isFirstWithFilter && !claimsAll ? report.getFilteredSince() : record.getFilteredSince())
                 .setProgress(report.toBuilder().clearAcknowledged())
                 .setUsed(record.getUsed() || (isShared() && report.getReservedConsumerSeq() > 0))
                 .build();

@@ -526,6 +526,11 @@ public final class JetStreamMembers implements StreamConsumers {
     }
 
     @Override
+    public void onUpdatedToInterest() {
+        byName.values().forEach(JetStreamMember::claimAll);
+    }
+
+    @Override
     public void onChanged(StreamChange change, EffectCollector out) {
         if (out.isDelivering() && !byName.isEmpty()) {
             out.add(new Effect.StreamMessagesChanged(change));

@@ -236,11 +236,16 @@ public sealed class Stream permits ChannelBackedStream {
         long perSubject = wanted.getMaxMsgsPerSubject();
         boolean isTighter =
                 perSubject > 0 && (config.getMaxMsgsPerSubject() <= 0 || perSubject < config.getMaxMsgsPerSubject());
-        if (isTighter || (wanted.getRetention() == Retention.INTEREST && config.getRetention() != Retention.INTEREST)) {
+        boolean isToInterest =
+                wanted.getRetention() == Retention.INTEREST && config.getRetention() != Retention.INTEREST;
+        if (isToInterest) {
+            consumers.onUpdatedToInterest();
+        }
+        if (isTighter || isToInterest) {
             sweepLater(content.first, content.last);
         }
         if (wanted.getRetention() != config.getRetention()) {
-            unclaimedLast = wanted.getRetention() == Retention.INTEREST && consumers.count() > 0 ? content.last : 0;
+            unclaimedLast = isToInterest && consumers.count() > 0 ? content.last : 0;
         }
         if (wanted.getDuplicateWindowNanos() > config.getDuplicateWindowNanos()) {
             ids.onWindowExtended(config.getDuplicateWindowNanos(), out.timeNanos());

@@ -49,6 +49,9 @@ public interface StreamConsumers {
             }
 
             @Override
+            public void onUpdatedToInterest() {}
+
+            @Override
             public void onChanged(StreamChange change, EffectCollector out) {}
 
             @Override
@@ -78,6 +81,8 @@ public interface StreamConsumers {
     /** Returns why the consumers do not allow this configuration, or null if they do. */
     @Nullable
     ApiError checkUpdate(StreamConfig wanted);
+
+    void onUpdatedToInterest();
 
     /** Must not change the messages of the stream. */
     void onChanged(StreamChange change, EffectCollector out);

@@ -428,14 +428,10 @@ final class Excuses {
 
     /** No consumer misses a message, and nats-server is known to leave one behind here. */
     private static boolean hasRemovedUnneededMessage(Mismatch it) {
-        // A new filter can match an older message that its consumer has passed, and drop a pending message.
-        boolean isRefiltered =
-                it.isAt("filter_subject") && it.hasChangedFilter() && it.follows("update S [^\n]*'interest'");
-        String refiltered = isRefiltered ? "consumer/" + it.consumer() + "/num_ack_pending" : "";
         if (!it.isLower()
                 || !it.at("stream/config/retention").actual().equals("interest")
                 || !namesOf(it, "consumer/./(num_(pending|ack_pending)|delivered/consumer_seq)")
-                        .allMatch(name -> it.agreesOn(name) || name.equals(refiltered))) {
+                        .allMatch(it::agreesOn)) {
             return false;
         }
         long lastBefore = Mismatch.number(it.before().get("stream/state/last_seq"));
@@ -449,16 +445,16 @@ final class Excuses {
                 it.isAt("CONSUMER.DELETE|^expire.*inactive|filter_subject") && it.follows("max_deliver':\\d.*" + DUE);
         boolean hasSelectedAgain =
                 it.isAt("RESET") && it.setting("deliver_policy").equals("last_per_subject");
-        return isAhead || isRefiltered || hasSelectedAgain || isOlderWithoutAcks || hasLeftExhausted;
+        return isAhead || hasSelectedAgain || isOlderWithoutAcks || hasLeftExhausted;
     }
 
     private static boolean hasKeptUnclaimedMessage(Mismatch it) {
         String updated = "(publish|batch) .*update S [^\n]*'interest'";
-        String moved =
-                "create ([A-C]) [^\n]*deliver_policy':'(?!all).*(RESET.S.\\1|(create|update) \\1 [^\n]*filter_subject)";
+        String reset = "create ([A-C]) [^\n]*deliver_policy':'(?!all).*RESET.S.\\1";
+        boolean hasMoved = it.follows(reset) || (it.isAt("RESET|^ack") && it.hasChangedFilter());
         return !it.isLower()
                 && it.at("stream/config/retention").actual().equals("interest")
-                && (it.follows(updated + ".*deliver_policy':'last") || (it.follows(updated) && it.follows(moved)));
+                && (it.follows(updated + ".*deliver_policy':'last") || (it.follows(updated) && hasMoved));
     }
 
     /** After a purge, an ack floor of nats-server has passed a pending message, so the ack of another consumer removes that message. */
