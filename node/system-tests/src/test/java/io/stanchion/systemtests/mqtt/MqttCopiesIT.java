@@ -74,7 +74,7 @@ class MqttCopiesIT extends MqttTestBase {
                 ACCOUNTS
                         + "jetstream { store_dir: '%s' }\nmqtt { %s }\n"
                                 .formatted(directory, LinkKind.listen(referencePort)));
-        cluster = TestCluster.startWith(SETTINGS + ACCOUNTS, 3);
+        cluster = TestCluster.startWith(SETTINGS + TestCluster.LONG_LOGIN_TIMEOUT + ACCOUNTS, 3);
         TestNode leader = cluster.awaitLeader();
         List<TestNode> followers =
                 cluster.nodes().stream().filter(each -> each != leader).toList();
