@@ -47,7 +47,7 @@ public final class RepublishSender {
     }
 
     /**
-     * Returns false if the message is dropped for lack of memory.
+     * Returns false if the message is dropped for lack of memory, or because its data is deleted.
      *
      * @param message without its data
      * @param previous the sequence of the message before it with the same subject
@@ -97,7 +97,7 @@ public final class RepublishSender {
                         recipient));
             });
         }
-        return true;
+        return body != null;
     }
 
     /** Whether the message has made many hops, and one of them twice. Each hop adds a header with the name of its stream. */

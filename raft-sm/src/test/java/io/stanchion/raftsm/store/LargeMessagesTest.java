@@ -20,6 +20,8 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.proto.command.SettingsProto;
 import io.stanchion.proto.stan.MsgProto;
 import io.stanchion.raftsm.StreamCommands;
+import io.stanchion.raftsm.cipher.Aead;
+import io.stanchion.raftsm.cipher.DataKey;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
 import io.stanchion.raftsm.model.row.ChunkedData;
@@ -41,6 +43,7 @@ class LargeMessagesTest {
     @TempDir
     private Path directory;
 
+    private Encryption encryption = Encryption.off();
     private Store store;
     private long index;
     private long nanos = 1;
@@ -48,7 +51,7 @@ class LargeMessagesTest {
     @BeforeEach
     void open() throws IOException {
         store = Store.open(
-                directory, new StoreSettings(4000, 10_000, 1000, 1 << 20, 1 << 20, 100), Encryption.off(), fault -> {
+                directory, new StoreSettings(4000, 10_000, 1000, 1 << 20, 1 << 20, 100), encryption, fault -> {
                     throw new AssertionError(fault);
                 });
     }
@@ -135,6 +138,20 @@ class LargeMessagesTest {
 
     @Test
     void shouldStoreAnUploadedBatchOnlyAtItsCommitInSpiteOfARestart() throws IOException {
+        assertBatchIsStoredAtItsCommit();
+    }
+
+    @Test
+    void shouldStoreAnUploadedBatchWhoseChunksAreEncrypted(@TempDir Path empty) throws IOException {
+        close();
+        directory = empty;
+        encryption = Encryption.with(DataKey.derive("a passphrase", "orders", Aead.AES, 1));
+        open();
+
+        assertBatchIsStoredAtItsCommit();
+    }
+
+    private void assertBatchIsStoredAtItsCommit() throws IOException {
         apply(StreamCommands.create(StreamCommands.config().setAllowAtomic(true)));
         List<ByteString> messages = List.of(data(3, 10), FIRST, SECOND, data(4, 300_000), data(5, 1));
         List<CommandProto> commands = uploadBatch(recordsOf(messages));

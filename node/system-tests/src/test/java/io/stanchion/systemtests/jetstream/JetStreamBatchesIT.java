@@ -148,6 +148,21 @@ class JetStreamBatchesIT {
         }
     }
 
+    @JetStreamCheck
+    void shouldRepublishTheMessagesThatALargeAtomicBatchDisplacesItself(JetStreamClient js) throws IOException {
+        js.createStream(ATOMIC, "'max_msgs':1", "'republish':{'src':'s.>','dest':'copy.>'}");
+        JetStreamInbox copies = js.subscribe("copy.>");
+        String body = "x".repeat(100_000);
+        for (int i = 1; i < 100; i++) {
+            js.send("s.a", null, body + i, at(i));
+        }
+        js.publish("s.a", body + 100, at(100), COMMIT).has("'seq':100");
+
+        for (int i = 1; i <= 100; i++) {
+            assertThat(copies.next().body().substring(body.length())).isEqualTo("" + i);
+        }
+    }
+
     @JetStreamCheck(differs = Difference.BATCH_SIZE)
     void shouldRefuseAnAtomicBatchBeyondTheMemoryOfItsUser(JetStreamClient js) throws IOException {
         js.createStream(ATOMIC);

@@ -24,6 +24,7 @@ import io.stanchion.raftsm.store.WaitingReader;
 import io.stanchion.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class Republisher implements AutoCloseable {
     private final ClientMemoryQuota memory;
     private final FairExecutor threads =
             new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new ConcurrencyLimits(2, 1, 1));
+
+    /** Lets the messages of one command wait beyond the memory. An atomic batch may never fit, and may have displaced its own messages. */
+    private final Semaphore overdraft = new Semaphore(1);
 
     private volatile boolean isLeading;
 
@@ -71,14 +75,21 @@ final class Republisher implements AutoCloseable {
         MemoryCharge charge = new MemoryCharge(
                 memory,
                 ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
-        // An atomic batch can be larger than this memory. Its records are then read from the store.
         boolean keepsRecords = charge.tryResize(bytes);
         if (!keepsRecords
                 && !charge.tryResize((long) OVERHEAD_BYTES * stored.messages().size())) {
             onDropped(stored, stored.messages().size());
             return;
         }
-        // A slice would keep its whole log entry in memory.
+        if (!keepsRecords && overdraft.tryAcquire()) {
+            threads.execute(stored.account(), () -> {
+                publish(stored, service);
+                overdraft.release();
+                charge.release();
+            });
+            return;
+        }
+        // A slice would keep its whole log entry in memory. A record that is not kept is read from the store.
         List<MessagesToRepublish.Message> copies = stored.messages().stream()
                 .map(message -> new MessagesToRepublish.Message(
                         message.sequence(),
@@ -169,7 +180,7 @@ final class Republisher implements AutoCloseable {
         limitCounters.record(
                 Limit.REPUBLISH_MEMORY,
                 count,
-                "messages of stream {} in account {} are stored, but not republished for lack of memory; raise the heap, or read them with a consumer",
+                "messages of stream {} in account {} are stored, but not republished: memory is short, or the stream deleted them first; raise the heap, or read them with a consumer",
                 stored.config().getName(),
                 stored.account());
     }
