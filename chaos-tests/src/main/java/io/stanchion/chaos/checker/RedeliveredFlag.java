@@ -112,9 +112,9 @@ public final class RedeliveredFlag implements Checker {
                             .sorted(Comparator.comparingLong(Event::nanos))
                             .filter(event -> seen.add(event.sequence()) && event.flagged() && !recalled.contains(event))
                             .filter(event -> !hasOvertakenFirstDelivery(event, subscriptions, input))
-                            .filter(event -> !haveDeliveriesLagged(event, subscriptions, input)
-                                    || subscriptions.stream()
-                                            .noneMatch(member -> mayHaveExpiredUnsent(event, member, input)))
+                            .filter(event -> subscriptions.stream()
+                                            .noneMatch(member -> mayHaveExpiredUnsent(event, member, input))
+                                    || !haveDeliveriesLagged(event, subscriptions, input))
                             .filter(event -> !isFlaggedByStall(event, subscriptions.get(0), input))
                             .forEach(event -> findings.add(new Finding(
                                     name(),
@@ -153,6 +153,7 @@ public final class RedeliveredFlag implements Checker {
     /**
      * A redelivery replaces a first delivery that the leader has queued for a whole ack wait. The leader sends a member's queue in sequence
      * order. So if a later message reached the member before the earliest possible deadline, this message was not waiting in that queue.
+     * The receiver may also have left before any later message.
      */
     private static boolean mayHaveExpiredUnsent(Event flagged, Subscription member, CheckerInput input) {
         long assignedNanosMin = Math.max(
@@ -162,8 +163,8 @@ public final class RedeliveredFlag implements Checker {
                 && member.deliveries().stream()
                         .filter(later -> later.sequence() > flagged.sequence())
                         .findFirst()
-                        .filter(later -> later.nanos() >= deadlineNanos)
-                        .isPresent();
+                        .map(later -> later.nanos() >= deadlineNanos)
+                        .orElse(member.isEnded() && member.asked().party().equals(flagged.party()));
     }
 
     /** A member that gets nothing for an ack wait may just be idle. A leader that lags also delays other messages, here by half an ack wait. */
@@ -176,7 +177,30 @@ public final class RedeliveredFlag implements Checker {
                         .anyMatch(other -> Math.min(other.nanos(), flagged.nanos())
                                         - Math.max(input.publishes().invokedNanosOf(other), publishedNanos)
                                 >= lagNanosMin)
-                || lagOfLastUnflagged(flagged, members, input) >= lagNanosMin;
+                || lagOfLastUnflagged(flagged, members, input) >= lagNanosMin
+                || input.subscriptions().all().stream()
+                        .filter(other -> !other.plan().isShared()
+                                && !other.asked().process().equals(ClientPlan.MISBEHAVING))
+                        .anyMatch(other ->
+                                longestWaitNanos(other, publishedNanos, flagged.nanos(), input) >= lagNanosMin);
+    }
+
+    /**
+     * One thread sends to all subscribers, so a sudden lag may show only at another subscriber. Returns how long that subscriber has waited
+     * for a new message within this period. Only a wait after an ack or the subscribe request counts, because the window has room then.
+     */
+    private static long longestWaitNanos(Subscription subscription, long fromNanos, long toNanos, CheckerInput input) {
+        long longest = 0;
+        long readyNanos = subscription.asked().nanos();
+        for (Event event : subscription.traffic()) {
+            boolean isAck = event.action() == Action.ACK;
+            if (!isAck && !event.flagged() && readyNanos < toNanos) {
+                long dueNanos = Math.max(readyNanos, input.publishes().invokedNanosOf(event));
+                longest = Math.max(longest, Math.min(event.nanos(), toNanos) - Math.max(dueNanos, fromNanos));
+            }
+            readyNanos = isAck ? event.nanos() : Long.MAX_VALUE;
+        }
+        return longest;
     }
 
     /** Once deliveries are a whole ack wait late, all of them may be flagged. Then only the last one without the flag shows the lag. */

@@ -72,6 +72,24 @@ class ExemptionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1.2, 6.4, 0", "1.2, 4.9, 1", "6.3, 6.4, 1"})
+    void shouldFindALostFirstDeliveryUnlessAnotherSubscriberWithRoomWaitedToo(
+            double acknowledged, double nextArrives, int findings) {
+        join(0, "only", Start.ALL, 32);
+        add(delivery(1.1, "only", 1, 1, false), delivery(6.5, "only", 4, 4, true));
+        add(
+                event(7, Phase.INVOKE, Action.UNSUBSCRIBE, 1002, "only"),
+                event(7.1, Phase.OK, Action.UNSUBSCRIBE, 1002, "only"));
+        subscribe(0, new SubscriberPlan("other", CHANNEL, "", "", Start.ALL, 1, 30, 0));
+        add(
+                delivery(1.1, "other", 1, 1, false),
+                CheckerInputFixture.ack(acknowledged, "other", 1),
+                delivery(nextArrives, "other", 2, 2, false));
+
+        assertThat(round.checkedBy(new RedeliveredFlag())).hasSize(findings);
+    }
+
+    @ParameterizedTest
     @CsvSource({"3.4, 0", "2.1, 1"})
     void shouldFindALostFirstDeliveryIfAMemberWasIdleButNoDeliveryLagged(double secondArrives, int findings) {
         join(0, "busy", Start.ALL, 32);
