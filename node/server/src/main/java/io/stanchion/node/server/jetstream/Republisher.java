@@ -81,7 +81,7 @@ final class Republisher implements AutoCloseable {
             onDropped(stored, stored.messages().size());
             return;
         }
-        if (!keepsRecords && overdraft.tryAcquire()) {
+        if (!keepsRecords && stored.config().getAllowAtomic() && overdraft.tryAcquire()) {
             threads.execute(stored.account(), () -> {
                 publish(stored, service);
                 overdraft.release();
