@@ -169,20 +169,21 @@ public final class RedeliveredFlag implements Checker {
 
     /** A member that gets nothing for an ack wait may just be idle. A leader that lags also delays other messages, here by half an ack wait. */
     private static boolean haveDeliveriesLagged(Event flagged, List<Subscription> members, CheckerInput input) {
-        long publishedNanos = input.publishes().invokedNanosOf(flagged);
+        long dueNanos = Math.max(
+                input.publishes().invokedNanosOf(flagged),
+                members.get(0).asked().nanos());
         long lagNanosMin = members.get(0).ackWaitNanos() / 2;
         return members.stream()
                         .flatMap(member -> member.deliveries().stream())
                         .filter(other -> !other.flagged())
                         .anyMatch(other -> Math.min(other.nanos(), flagged.nanos())
-                                        - Math.max(input.publishes().invokedNanosOf(other), publishedNanos)
+                                        - Math.max(input.publishes().invokedNanosOf(other), dueNanos)
                                 >= lagNanosMin)
                 || lagOfLastUnflagged(flagged, members, input) >= lagNanosMin
                 || input.subscriptions().all().stream()
                         .filter(other -> !other.plan().isShared()
                                 && !other.asked().process().equals(ClientPlan.MISBEHAVING))
-                        .anyMatch(other ->
-                                longestWaitNanos(other, publishedNanos, flagged.nanos(), input) >= lagNanosMin);
+                        .anyMatch(other -> longestWaitNanos(other, dueNanos, flagged.nanos(), input) >= lagNanosMin);
     }
 
     /**

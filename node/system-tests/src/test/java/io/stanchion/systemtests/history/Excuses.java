@@ -451,7 +451,8 @@ final class Excuses {
     private static boolean hasKeptUnclaimedMessage(Mismatch it) {
         String updated = "(publish|batch) .*update S [^\n]*'interest'";
         String reset = "create ([A-C]) [^\n]*deliver_policy':'(?!all).*RESET.S.\\1";
-        boolean hasMoved = it.follows(reset) || (it.isAt("RESET|^ack") && it.hasChangedFilter());
+        boolean isAckAfterChange = it.isAt("^ack") && it.follows(updated + ".*(create|update) [A-C] ");
+        boolean hasMoved = it.follows(reset) || ((it.isAt("RESET") || isAckAfterChange) && it.hasChangedFilter());
         return !it.isLower()
                 && it.at("stream/config/retention").actual().equals("interest")
                 && (it.follows(updated + ".*deliver_policy':'last") || (it.follows(updated) && hasMoved));
