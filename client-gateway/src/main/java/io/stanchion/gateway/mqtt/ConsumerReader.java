@@ -129,6 +129,9 @@ final class ConsumerReader {
 
     void suspend() {
         state = State.SUSPENDED;
+        stopListening();
+        context.client.warn(
+                "the session has a subscription that this user may not have, and its backlog grows until consumer_inactive_threshold; permit the filter and reconnect, or unsubscribe");
     }
 
     boolean isSuspended() {
@@ -243,6 +246,9 @@ final class ConsumerReader {
     private void checkOrder(ApplicationMessage message, Subject ack) {
         long sequence = numberIn(ack, STREAM_SEQUENCE);
         if (state != State.READING || sequence < resetTo) {
+            return;
+        } else if (!context.client.publisher().permissions().subscribe().permits(subscription.pattern)) {
+            suspend(); // the permissions have changed during this connection
             return;
         }
         long delivery = numberIn(ack, CONSUMER_SEQUENCE);

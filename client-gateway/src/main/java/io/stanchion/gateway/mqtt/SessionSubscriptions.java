@@ -152,8 +152,6 @@ public final class SessionSubscriptions {
         if (!context.client.maySubscribe(subscription.pattern)) {
             if (subscription.reader != null) {
                 subscription.reader.suspend();
-                context.client.warn(
-                        "the session has a subscription that this user may not have, and its backlog grows; permit the filter and reconnect, or unsubscribe");
             }
             return OrderedActions.NOW;
         } else if (!tryListen(subscription)) {

@@ -111,19 +111,23 @@ class MqttOperationsIT extends MqttTestBase {
             device.expect("a=sent q1");
             device.disconnect();
             publish(writer, "b", "waiting", 0);
+            RawMqttClient online = subscribed(subscribed(connect(port, PERSISTENT, "online"), "a", 1), "marker", 1);
 
             node.reload(text -> text.replace("deny: nothing", "deny: [a, b]"));
             device = resume(port, "device");
             device.subscribe("a", 1).expect("SUBACK 1 80");
+            online.subscribe("b", 1).expect("SUBACK 1 80");
             publish(writer, "a", "later", 0);
             publish(writer, "marker", "x", 0);
             device.send(PUBACK, device.expect("marker=x q1"));
+            online.send(PUBACK, online.expect("marker=x q1")).disconnect();
 
             node.reload(text -> text.replace("deny: [a, b]", "deny: nothing"));
             subscribed(device, "a", 1);
             device.send(PUBACK, device.expect("a=sent q1 dup"));
             device.send(PUBACK, device.expect("a=later q1")).disconnect();
             resume(port, "device").expect("b=waiting q1");
+            resume(port, "online").expect("a=later q1");
         }
     }
 
