@@ -33,9 +33,9 @@ class MqttFailoverIT extends MqttTestBase {
             dead.stopAbruptly();
 
             reader.expect("gone=device q1");
-            await().untilAsserted(() -> assertThat(leader.metrics())
+            await().untilAsserted(() -> assertThat(cluster.awaitLeader().metrics())
                     .anyMatch(line -> line.matches("stanchion_mqtt_sessions\\S* 1(\\.0)?")));
-            assertThat(leader.page("/jsz").path("consumers").asInt())
+            assertThat(cluster.awaitLeader().page("/jsz").path("consumers").asInt())
                     .as("the reader's, and the one that keeps the sessions")
                     .isEqualTo(2);
         }
