@@ -223,7 +223,7 @@ public final class RouterLink implements AutoCloseable {
     /** Announces the difference before it returns. */
     public synchronized void setTransit(boolean isOn) {
         Set<Long> hubs = router.transitHubs();
-        boolean hasChanged = isOn && !isClosed ? hubs.add(origin.link()) : hubs.remove(origin.link());
+        boolean hasChanged = (isOn && !isClosed) ? hubs.add(origin.link()) : hubs.remove(origin.link());
         if (hasChanged && view != null) {
             changeFilter(view.filter());
         }
