@@ -2,6 +2,7 @@ package io.stanchion.proto;
 
 import static io.stanchion.proto.Wildcards.isOneToken;
 import static io.stanchion.proto.Wildcards.isRest;
+import static io.stanchion.proto.Wildcards.tokenEnd;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
@@ -25,6 +26,9 @@ public final class SubjectFilter {
 
     /** Up to this many patterns are compared with a subject one by one. */
     private static final int COMPARED_MAX = 4;
+
+    /** A filter with more patterns is not compared with other wildcards. */
+    private static final int RELATED_MAX = 32;
 
     /** The token ends of a longer subject are cached while it is compared with several patterns. */
     private static final int SHORT_BYTES_MAX = 128;
@@ -61,6 +65,27 @@ public final class SubjectFilter {
 
         public boolean matches(ByteString subject) {
             return isLiteral() ? text.equals(subject) : Wildcards.matches(text, 0, subject, 0, null);
+        }
+
+        /** True for {@code a.*.b}, and false for {@code a.*.>}. */
+        public boolean hasLiteralAfterWildcard() {
+            for (int at = literalBytes; at < text.size(); at = tokenEnd(text, at) + 1) {
+                if (!isOneToken(text, at) && !isRest(text, at)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /**
+         * Replaces the tokens up to the first wildcard, which must not be the last token: {@code a.*.b.>} and {@code a.7.} give {@code a.7.b.>}.
+         *
+         * @param tokens count as literal in {@link #prefix}, even if they look like wildcards
+         */
+        public Pattern narrowedTo(ByteString tokens) {
+            Pattern rest = of(text.substring(literalBytes + 2));
+            return new Pattern(
+                    ByteString.copyFrom(tokens.concat(rest.text).toByteArray()), tokens.size() + rest.literalBytes);
         }
 
         /** One bit for each token that is {@code *}. */
@@ -107,10 +132,6 @@ public final class SubjectFilter {
     /** Matches this subject only, even if it has tokens that look like wildcards. */
     public static SubjectFilter literal(ByteString subject) {
         return new SubjectFilter(List.of(new Pattern(subject, subject.size())));
-    }
-
-    private static int tokenEnd(ByteString text, int start) {
-        return Wildcards.tokenEnd(text, start, null);
     }
 
     private static int compareTokens(ByteString one, int start, ByteString other, int otherStart) {
@@ -173,6 +194,22 @@ public final class SubjectFilter {
         }
         int[] ends = subject.size() <= SHORT_BYTES_MAX ? null : new int[subject.size() + 1];
         return matchesAny(sorted, 0, subject, 0, ends);
+    }
+
+    /** Whether all subjects of this pattern are known to match. */
+    public boolean covers(ByteString other) {
+        return isLiteral(other)
+                ? matches(other)
+                : patterns.size() <= RELATED_MAX
+                        && patterns.stream().anyMatch(own -> !own.isLiteral() && Wildcards.covers(own.text, other));
+    }
+
+    /** False if no subject of this pattern matches. */
+    public boolean mayOverlap(ByteString other) {
+        return isLiteral(other)
+                ? matches(other)
+                : patterns.size() > RELATED_MAX
+                        || patterns.stream().anyMatch(own -> Wildcards.overlap(own.text, other));
     }
 
     /** @param candidates are sorted, and have the same text before {@code at}, which matches the subject before {@code subjectAt} */

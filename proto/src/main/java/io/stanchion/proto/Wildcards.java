@@ -72,9 +72,17 @@ public final class Wildcards {
         return holds(Relation.COVERS, pattern, 0, other, 0, null);
     }
 
+    static boolean covers(ByteString pattern, ByteString other) {
+        return holds(Relation.COVERS, pattern, 0, other, 0, null);
+    }
+
+    static boolean overlap(ByteString one, ByteString other) {
+        return holds(Relation.OVERLAPS, one, 0, other, 0, null);
+    }
+
     /** Whether there is a subject that both patterns match. */
     public static boolean overlap(String one, String other) {
-        return holds(Relation.OVERLAPS, ByteString.copyFromUtf8(one), 0, ByteString.copyFromUtf8(other), 0, null);
+        return overlap(ByteString.copyFromUtf8(one), ByteString.copyFromUtf8(other));
     }
 
     /** Tests many patterns for {@link #overlap} with one subject. Each test is linear in its pattern, however long the tokens of the subject are. */
@@ -104,6 +112,38 @@ public final class Wildcards {
             isLast = to == narrower.length;
         }
         return Arrays.copyOf(common, size - 1);
+    }
+
+    /**
+     * Widens a pattern so that it also matches a subject: {@code orders.1.paid} and {@code orders.2.paid} give {@code orders.*.paid}.
+     *
+     * @param bytesMax the tokens beyond this length become {@code >}
+     */
+    public static ByteString widen(ByteString pattern, ByteString subject, int bytesMax) {
+        if (pattern.size() <= bytesMax && matches(pattern, 0, subject, 0, null)) {
+            return pattern;
+        }
+        byte[] wider = new byte[bytesMax];
+        int size = 0;
+        for (int at = 0, subjectAt = 0; at <= pattern.size(); ) {
+            int end = tokenEnd(pattern, at);
+            int subjectEnd = tokenEnd(subject, subjectAt);
+            ByteString token = pattern.substring(at, end);
+            boolean hasRoomForRest = size + Math.max(1, token.size()) + 2 <= bytesMax;
+            if (!hasRoomForRest || isRest(pattern, at) || (end == pattern.size()) != (subjectEnd == subject.size())) {
+                wider[size] = REST;
+                return ByteString.copyFrom(wider, 0, size + 1);
+            } else if (token.equals(subject.substring(subjectAt, subjectEnd))) {
+                token.copyTo(wider, size);
+                size += token.size();
+            } else {
+                wider[size++] = ONE_TOKEN;
+            }
+            wider[size++] = SEPARATOR;
+            at = end + 1;
+            subjectAt = subjectEnd + 1;
+        }
+        return ByteString.copyFrom(wider, 0, size - 1);
     }
 
     /**
@@ -185,6 +225,10 @@ public final class Wildcards {
             end++;
         }
         return end;
+    }
+
+    public static int tokenEnd(ByteString text, int start) {
+        return tokenEnd(text, start, null);
     }
 
     /**

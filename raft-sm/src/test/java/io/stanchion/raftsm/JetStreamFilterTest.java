@@ -7,6 +7,7 @@ import io.stanchion.proto.command.TickProto;
 import io.stanchion.proto.jetstream.ConsumerConfig.DeliverPolicy;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -162,5 +163,22 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
         leader.apply(StreamLog.command(StreamCommand.newBuilder().setDeleteMessage(2)));
 
         assertThat(leader.info("C").getNumAckPending()).isZero();
+    }
+
+    @Test
+    void shouldCountAgainWhenAPurgeDropsWholeZones() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish(IntStream.range(0, 8_200)
+                .mapToObj(i -> i % 2 == 0 ? "s.a" : "s.b")
+                .toArray(String[]::new));
+        put(explicit().setFilterSubject("s.a"));
+        pull("i", batch(1));
+        assertThat(after(0)).containsExactly("i 1 x1 #1 +4099");
+        publish(IntStream.range(0, 20_000)
+                .mapToObj(i -> i % 2 == 0 ? "s.a" : "s.b")
+                .toArray(String[]::new));
+        leader.apply(StreamCommands.purge(PurgeProto.newBuilder().setSequence(8_195)));
+        pull("i", batch(1));
+        assertThat(after(0)).containsExactly("i 8195 x1 #2 +10002");
     }
 }

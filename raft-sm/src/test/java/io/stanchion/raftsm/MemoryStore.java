@@ -31,6 +31,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
     private final Map<Long, Long> afterGap = new TreeMap<>();
 
     private int indexReads;
+    private int scannedRows;
 
     public void write(ChangeSet changes) {
         changes.runs().forEach(this::put);
@@ -59,6 +60,11 @@ public final class MemoryStore implements RunIndex, IndexStore {
         return indexReads;
     }
 
+    /** Lookups, seeks and scanned rows. */
+    public int rowsRead() {
+        return indexReads + scannedRows;
+    }
+
     public int indexRows() {
         return index.size();
     }
@@ -72,11 +78,13 @@ public final class MemoryStore implements RunIndex, IndexStore {
     @Override
     public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted) {
         NavigableMap<IndexKey, ByteString> range = index.subMap(from, true, to, false);
-        return (order == Order.ASCENDING ? range : range.descendingMap())
+        List<Entry> found = (order == Order.ASCENDING ? range : range.descendingMap())
                 .entrySet().stream()
                         .limit(max)
                         .map(row -> new Entry(row.getKey(), row.getValue()))
                         .toList();
+        scannedRows += 1 + found.size();
+        return found;
     }
 
     @Override

@@ -85,7 +85,8 @@ final class AtomicBatchCheck {
             return null;
         }
         SubjectRow row = editor.subject(subject);
-        return (row == null ? 0 : row.messages) + ofSubject > config.getMaxMsgsPerSubject()
+        long storedMax = config.getMaxMsgsPerSubject() - ofSubject;
+        return storedMax < 0 || (row != null && editor.hasAtLeast(row, storedMax + 1))
                 ? JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto()
                 : null;
     }

@@ -7,8 +7,8 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChannelMessageStats;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.StreamRowCache;
-import java.util.function.LongConsumer;
-import java.util.function.ObjLongConsumer;
+import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * The messages of a channel of NATS Streaming at one moment. They have one subject and few holes, so they need no index. Any thread may use
@@ -66,25 +66,40 @@ final class ChannelContent extends StreamContent {
     }
 
     @Override
+    public long estimateCount(ByteString wanted) {
+        return wanted.equals(subject) ? messages : 0;
+    }
+
+    @Override
     public long lastOf(SubjectFilter filter, WorkBudget work) {
-        if (messages == 0 || !filter.matches(subject)) {
+        return lastUpTo(filter, last, work);
+    }
+
+    @Override
+    public long lastUpTo(SubjectFilter filter, long to, WorkBudget work) {
+        long end = Math.min(to, last);
+        if (messages == 0 || end < first || !filter.matches(subject)) {
             return 0;
         }
-        return contains(last) ? last : deleted.first(deleted.ranges() - 1) - 1;
+        return contains(end) ? end : highestOf(deleted.complement(first, end));
     }
 
     @Override
-    public void forEachLast(SubjectFilter filter, WorkBudget work, LongConsumer visitor) {
-        long sequence = lastOf(filter, work);
-        if (sequence != 0) {
-            visitor.accept(sequence);
-        }
+    void selectLastPerSubject(SubjectFilter filter, Selection selection, WorkBudget work) {
+        selection.add(lastOf(filter, work));
     }
 
     @Override
-    public void forEachSubject(SubjectFilter filter, WorkBudget work, ObjLongConsumer<ByteString> visitor) {
+    public List<Long> lastPerSubjectUpTo(SubjectFilter filter, long to, int max, WorkBudget work) {
+        long sequence = lastUpTo(filter, to, work);
+        return sequence == 0 ? List.of() : List.of(sequence);
+    }
+
+    @Override
+    public void forEachSubject(
+            SubjectFilter filter, ByteString after, WorkBudget work, BiPredicate<ByteString, Long> visitor) {
         if (messages > 0 && filter.matches(subject)) {
-            visitor.accept(subject, messages);
+            boolean unused = visitor.test(subject, messages);
         }
     }
 }

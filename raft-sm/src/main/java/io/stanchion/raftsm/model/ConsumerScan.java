@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /** Finds the next messages of a consumer in one version of its stream. It may read the disk, so the leader runs it on another thread. */
 public final class ConsumerScan {
@@ -25,8 +24,8 @@ public final class ConsumerScan {
     /** More deleted ranges than this stay pending until they are due. More inferred ones need another scan. */
     private static final int VERIFIED_RANGES_MAX = 65_536;
 
-    /** A larger selection needs further scans. */
-    private static final int SELECTED_MAX = 1 << 20;
+    /** A client may wait for the count only, so a counting scan spends little on its list. */
+    private static final long FIRST_LIST_WORK = 512L * WorkBudget.ROW;
 
     private final ScanRequest request;
     private final StreamContent content;
@@ -84,16 +83,10 @@ public final class ConsumerScan {
         if (request.isCounting()) {
             long from = Math.max(request.first(), request.selectionEnd() + 1);
             count += from > content.last() ? 0 : content.count(request.filter(), from, work);
-        }
-        long sizeMax = matches.size() + MESSAGES_MAX;
-        while (!isFull && scannedUntil < content.last() && matches.size() < sizeMax) {
-            int step = (int) Math.max(request.rangesMax(), matches.size()); // scattered matches fill the ranges at once
-            FilterMatches found = content.matches(
-                    request.filter(), scannedUntil + 1, content.last(), Math.min(step, MESSAGES_MAX), work);
-            for (int i = 0; i < found.ranges().ranges(); i++) {
-                add(found.ranges().first(i), found.ranges().last(i));
-            }
-            scannedUntil = isFull ? scannedUntil : found.scannedUntil();
+            long total = count;
+            work.attempt(FIRST_LIST_WORK, part -> list(total, part));
+        } else {
+            list(Long.MAX_VALUE, work);
         }
         PendingMessages delivered = new PendingMessages();
         long verifiedUntil = findDelivered(inferred, delivered);
@@ -106,6 +99,28 @@ public final class ConsumerScan {
                 new ScanResult.Verification(gone(), SequenceRanges.covering(delivered.ranges()), verifiedUntil));
     }
 
+    /** @param total the number of all matches, after which nothing is left to find */
+    private void list(long total, WorkBudget allowed) {
+        long sizeMax = Math.min(total, matches.size() + MESSAGES_MAX);
+        while (!isFull && scannedUntil < content.last() && matches.size() < sizeMax && allowed.isLeft()) {
+            long step = Math.max(request.rangesMax(), matches.size()); // scattered matches fill the ranges at once
+            FilterMatches found = content.matches(
+                    request.filter(),
+                    scannedUntil + 1,
+                    content.last(),
+                    (int) Math.min(step, sizeMax - matches.size()),
+                    allowed);
+            for (int i = 0; i < found.ranges().ranges(); i++) {
+                add(found.ranges().first(i), found.ranges().last(i));
+            }
+            scannedUntil = isFull ? scannedUntil : found.scannedUntil();
+            isFull |= matches.rangeCount() >= request.rangesMax();
+        }
+        if (matches.size() == total) {
+            scannedUntil = Math.max(scannedUntil, content.last());
+        }
+    }
+
     private void add(long first, long last) {
         isFull |= matches.rangeCount() >= request.rangesMax();
         if (!isFull) {
@@ -116,20 +131,15 @@ public final class ConsumerScan {
 
     /** Finds the selected messages from this sequence on. A subject with a newer message than the selection gets that one. */
     private void select(long lowest) {
-        LowestSequences found = new LowestSequences(SELECTED_MAX, request.selectionEnd());
-        LongConsumer collect = sequence -> {
-            if (sequence >= lowest && sequence <= request.selectionEnd()) {
-                found.add(sequence);
-                selectedCount += sequence >= request.first() ? 1 : 0;
-            }
-        };
+        Selection found = new Selection(lowest, request.first(), request.selectionEnd());
         if (request.selection() == ScanRequest.Selection.LAST) {
-            collect.accept(lastOfSelection(Math.max(lowest, content.first())));
+            found.add(content.lastUpTo(request.filter(), request.selectionEnd(), work));
         } else {
-            content.forEachLast(request.filter(), work, collect);
+            content.selectLastPerSubject(request.filter(), found, work);
         }
         selected = found.toSortedArray();
-        selectedUntil = found.completeUntil();
+        selectedUntil = found.listedUntil();
+        selectedCount = found.count();
         for (int i = indexOfSelected(request.first()); i < selected.length && !isFull; i++) {
             add(selected[i], selected[i]);
         }
@@ -140,34 +150,6 @@ public final class ConsumerScan {
     private int indexOfSelected(long from) {
         int found = Arrays.binarySearch(selected, from);
         return found >= 0 ? found : -found - 1;
-    }
-
-    /** The last match up to the end of the selection; 0 if there is none. */
-    private long lastOfSelection(long lowest) {
-        long last = content.lastOf(request.filter(), work);
-        if (last <= request.selectionEnd()) {
-            return last;
-        }
-        long end = request.selectionEnd();
-        long found = 0;
-        // The steps grow, because a mirror can have a hole of any length.
-        for (long step = STEP_MESSAGES; found == 0 && end >= lowest; step += Math.min(step, end)) {
-            long start = Math.max(lowest, end - step + 1);
-            found = lastBetween(start, end);
-            end = start - 1;
-        }
-        return found;
-    }
-
-    private long lastBetween(long start, long end) {
-        long last = 0;
-        for (long next = start; next <= end; ) {
-            FilterMatches found = content.matches(request.filter(), next, end, STEP_MESSAGES, work);
-            SequenceRanges ranges = found.ranges();
-            last = ranges.ranges() == 0 ? last : ranges.last(ranges.ranges() - 1);
-            next = found.scannedUntil() + 1;
-        }
-        return last;
     }
 
     /** Collects the inferred messages that the consumer delivers. Returns how far it has examined them. */

@@ -11,7 +11,6 @@ import io.stanchion.raftsm.model.MessageTimers.Timer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -112,9 +111,9 @@ final class MessageExpiry {
         Timer timer = timers.of(page.remove().sequence);
         if (timer != null) { // max_age may have removed the message since the scan
             editor.work().spend(2L * WorkBudget.ROW);
-            RunManifest run = Objects.requireNonNull(content.runFrom(timer.sequence));
+            RunManifest run = content.runOf(timer.sequence);
             long endNanos = timer.endOfTtl(content, run);
-            if (endNanos <= nowNanos) {
+            if (endNanos <= nowNanos || timer.sequence < content.first) {
                 remove(run, timer.sequence, timer);
             } else { // the clock was set back, and then forward
                 timers.setExpiry(timer, endNanos);

@@ -255,7 +255,7 @@ final class MessageTimers {
             for (Timer scanned : page) {
                 Timer timer = Objects.requireNonNull(of(scanned.sequence));
                 if (timer.ttlNanos != 0) {
-                    setExpiry(timer, timer.endOfTtl(content, Objects.requireNonNull(content.runFrom(timer.sequence))));
+                    setExpiry(timer, timer.endOfTtl(content, content.runOf(timer.sequence)));
                 }
                 if (timer.dueNanos > nowNanos && timer.plannedNanos - nowNanos > timer.dueNanos - timer.plannedNanos) {
                     timer.isPlanned = false;

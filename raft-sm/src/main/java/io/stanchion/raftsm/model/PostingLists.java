@@ -54,13 +54,30 @@ final class PostingLists {
         this.space = space;
     }
 
-    /** The first run of a subject that begins at this sequence or later; 0 if there is none. */
-    long ceiling(SubjectRow subject, long from) {
+    /** The oldest run of a subject. */
+    long first(SubjectRow subject) {
+        return pageWithCeiling(subject, 0).first();
+    }
+
+    /** The postings that have the first run from this sequence on, if there is such a run. */
+    SequenceList pageWithCeiling(SubjectRow subject, long from) {
         Page page = from < subject.runs.first() ? pageFrom(subject, from) : null;
         if (page != null && page.runs.last() < from) {
             page = pageFrom(subject, page.bound + 1);
         }
-        return (page == null ? subject.runs : page.runs).ceiling(from);
+        return page == null ? subject.runs : page.runs;
+    }
+
+    /** The postings that have the last run up to this sequence, if there is such a run. */
+    SequenceList pageWithFloor(SubjectRow subject, long to) {
+        if (subject.firstPage == 0 || to >= subject.runs.first()) {
+            return subject.runs;
+        }
+        Page page = pageFrom(subject, to);
+        if (page == null || page.runs.first() > to) {
+            page = index.first(space, key(subject, subject.firstPage), key(subject, to), Order.DESCENDING, Page::new);
+        }
+        return page == null ? subject.runs : page.runs;
     }
 
     /** Adds a run after all others. The caller reports the change of the subject's row. */

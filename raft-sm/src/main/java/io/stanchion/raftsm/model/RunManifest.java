@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,6 +169,23 @@ final class RunManifest extends IndexRow {
             offset = stored.previousSetBit(offset - 1);
         }
         return first + offset;
+    }
+
+    /** Whether no later message of this run has the subject of this one. */
+    boolean isLastOfItsSubject(long sequence) {
+        int offset = offsetOf(sequence);
+        int later = stored.nextSetBit(offset + 1);
+        while (later >= 0 && subjectOf[later] != subjectOf[offset]) {
+            later = stored.nextSetBit(later + 1);
+        }
+        return later < 0;
+    }
+
+    /** Passes on each subject with the number of its stored messages, which may be 0. */
+    void forEachSubject(ObjIntConsumer<ByteString> visitor) {
+        for (int subject = 0; subject < subjects.size(); subject++) {
+            visitor.accept(subjects.get(subject), counts[subject]);
+        }
     }
 
     ByteString subjectAt(long sequence) {

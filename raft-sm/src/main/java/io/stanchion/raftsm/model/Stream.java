@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * The part of a {@link Channel} that only a stream of JetStream has. It is stored in the row of the channel. Owned by the apply thread.
  *
  * <p>A command removes only as many messages as the {@link WorkBudget} of its entry allows. Ticks remove the rest: the oldest messages until the limits
- * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs.
+ * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs. They also remove the
+ * rows of {@link PurgedRuns}.
  */
 public sealed class Stream permits ChannelBackedStream {
     /** A purge up to a later sequence means all messages. Consumers could not start at the messages that follow. */
@@ -337,8 +338,10 @@ public sealed class Stream permits ChannelBackedStream {
         StreamContentEditor editor = edit(Cause.LIMITS, out);
         enforceAge(editor, out);
         boolean wasEmpty = content.messages == 0;
+        long formerLast = content.last;
         StreamReply reply = action.apply(new StreamAppender(this, editor, room(limits), records, out));
         enforceTotals(editor);
+        editor.removePurged(content.last - formerLast); // so that the index shrinks at any rate of publishing
         editor.finish();
         expireWithTimers(out); // with the work that the messages have granted, so that expiry keeps up with any rate
         requestTrim(out);
@@ -374,7 +377,7 @@ public sealed class Stream permits ChannelBackedStream {
     public StreamReply purge(PurgeProto request, EffectCollector out) {
         StreamContentEditor editor = edit(Cause.PURGE, out);
         StreamReply reply = new StreamPurge(editor, request).apply(channel.id());
-        editor.finish();
+        finish(editor, out);
         if (skipsSequences(request)) {
             edit(Cause.PURGE, out).skipTo(request.getSequence() - 1, channel.lastTimestampNanos());
         }
@@ -472,13 +475,18 @@ public sealed class Stream permits ChannelBackedStream {
             if (sweepLast == 0) { // the sweep may bring the totals below their limits
                 enforceTotals(editor);
             }
+            editor.removePurged(Long.MAX_VALUE);
             editor.finish();
         }
         return !isBeyondLimits(out);
     }
 
     boolean isBeyondLimits(EffectCollector out) {
-        return sweepLast != 0 || content.timers.isAdjusting() || isBeyondTotals() || hasExpiredMessage(out);
+        return sweepLast != 0
+                || !content.purged.isEmpty()
+                || content.timers.isAdjusting()
+                || isBeyondTotals()
+                || hasExpiredMessage(out);
     }
 
     /** With {@code discard: new}, these limits only refuse messages. An update that lowers them removes nothing. */
@@ -550,9 +558,9 @@ public sealed class Stream permits ChannelBackedStream {
         }
     }
 
-    /** The sweep ascends, so it meets the oldest messages of a subject first. */
+    /** The sweep ascends, so it meets the oldest messages of a subject first. A limit per subject waits until the rows of the subjects count no purged messages. */
     private void sweep(StreamContentEditor editor) {
-        if (sweepLast == 0) {
+        if (sweepLast == 0 || (config.getMaxMsgsPerSubject() > 0 && !content.purged.isEmpty())) {
             return;
         }
         long messagesMax = config.getMaxMsgsPerSubject() > 0 ? config.getMaxMsgsPerSubject() : Long.MAX_VALUE;

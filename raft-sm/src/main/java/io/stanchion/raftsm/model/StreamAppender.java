@@ -404,7 +404,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         StreamContent content = editor.content();
         SubjectRow row = config.getMaxMsgsPerSubject() > 0 ? editor.subject(subject) : null;
         long freedBytes = 0;
-        if (row != null && row.messages >= config.getMaxMsgsPerSubject()) {
+        if (row != null && editor.hasAtLeast(row, config.getMaxMsgsPerSubject())) {
             if ((isResent || config.getDiscardNewPerSubject()) && rollup == Rollup.NONE) {
                 return JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
             }
@@ -445,7 +445,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
         }
 
         if (rollup == Rollup.SUBJECT) {
-            limitSubject(row, 1);
+            rollUp(row);
         } else if (isNeeded && config.getMaxMsgsPerSubject() > 0) {
             limitSubject(row, config.getMaxMsgsPerSubject());
         }
@@ -457,6 +457,13 @@ sealed class StreamAppender permits ChannelStreamAppender {
     /** The present message with its length. */
     final ByteString presentRecord() {
         return sum == null ? records.substring(start, record.end()) : sum.record();
+    }
+
+    private void rollUp(SubjectRow row) {
+        if (!editor.tryRemoveThrough(row, row.last - 1)) {
+            row.keepFrom = row.last;
+            stream.sweepLater(editor.oldestRunOf(row).first(), row.last);
+        }
     }
 
     private void limitSubject(SubjectRow row, long messagesMax) {

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.SubjectFilter;
-import io.stanchion.proto.SubjectFilter.Pattern;
+import io.stanchion.proto.Wildcards;
 import io.stanchion.proto.stream.ContentRow;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
@@ -13,12 +13,10 @@ import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.ObjLongConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +27,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: {@code first} is a stored message; if there is none, first = last + 1.
  */
 public sealed class StreamContent permits ChannelContent {
-    /** A filter with more subjects is matched against all runs, instead of following the postings of each. */
-    private static final int POSTING_LISTS_MAX = 16;
+    private static final int SUBJECT_PATTERN_BYTES_MAX = 96;
 
-    /** The last message of a wildcard is usually recent. So this many runs are examined before all subjects. */
-    private static final int RECENT_RUNS = 8;
-
-    private static final int SCAN_ROWS = 256;
+    /** The purged messages of this many subjects are counted together. */
+    private static final int SUBTRACTED_SUBJECTS = 1_024;
 
     final StreamRowCache index;
     final IndexSpace space;
     final PostingLists postings;
     final MessageTimers timers;
+    final PurgedRuns purged;
     private final Supplier<ClockSteps> clockSteps;
 
     long first;
@@ -55,6 +51,9 @@ public sealed class StreamContent permits ChannelContent {
 
     long firstTimeNanos;
     long version;
+
+    /** Matches the subjects of all messages. It only gets wider, until the stream is empty. */
+    private ByteString subjectPattern;
 
     StreamContent(StreamRowCache index, ContentRow stored, Supplier<ClockSteps> clockSteps) {
         this.clockSteps = clockSteps;
@@ -71,6 +70,8 @@ public sealed class StreamContent permits ChannelContent {
         firstRun = stored.getFirstRun();
         firstTimeNanos = stored.getFirstTimeNanos();
         version = stored.getVersion();
+        subjectPattern = stored.getSubjectPattern();
+        purged = new PurgedRuns(this, stored.getPurgedFrom());
     }
 
     /** The row of a stream without messages. */
@@ -92,6 +93,8 @@ public sealed class StreamContent permits ChannelContent {
                 .setBytes(bytes)
                 .setOffloadedBytes(offloadedBytes)
                 .setSubjects(subjects)
+                .setSubjectPattern(subjectPattern)
+                .setPurgedFrom(purged.from)
                 .setFirstRun(firstRun)
                 .setFirstTimeNanos(firstTimeNanos)
                 .setVersion(version)
@@ -168,21 +171,31 @@ public sealed class StreamContent permits ChannelContent {
         return found;
     }
 
+    /** {@link SubjectFilter#ALL} if the filter is known to match all messages, as {@code $KV.B.>} does in its bucket. */
+    final SubjectFilter simplify(SubjectFilter filter) {
+        return filter.isAll() || filter.covers(subjectPattern) ? SubjectFilter.ALL : filter;
+    }
+
+    /** Called before the first message of a subject is stored. */
+    final void onNewSubject(ByteString subject) {
+        subjectPattern = Wildcards.widen(messages == 0 ? subject : subjectPattern, subject, SUBJECT_PATTERN_BYTES_MAX);
+    }
+
     /** The first messages in {@code from..to} that match. It examines at least one run, so repeated calls come to an end. */
     public FilterMatches matches(SubjectFilter filter, long from, long to, int messagesMax, WorkBudget work) {
         long start = Math.max(from, first);
         long end = Math.min(to, last);
         if (start > end) {
             return new FilterMatches(SequenceRanges.EMPTY, Math.max(end, from - 1));
-        } else if (filter.isAll() && holes() == 0) {
+        } else if (holes() == 0 && simplify(filter).isAll()) {
             long until = Math.min(end, start + messagesMax - 1);
             return new FilterMatches(SequenceRanges.of(start, until), until);
         }
         List<Long> pairs = new ArrayList<>();
         long wanted = messagesMax;
-        Runs runs = new Runs(filter, work);
-        for (RunManifest run = runs.from(start); run != null && run.first() <= end; run = runs.after(run)) {
-            SequenceRanges ranges = run.messages().ranges(filter, start, end);
+        RunSearch search = new RunSearch(this, filter, start, end, Order.ASCENDING, work);
+        while (search.next()) {
+            SequenceRanges ranges = search.matches();
             for (int i = 0; i < ranges.ranges(); i++) {
                 long count = Math.min(wanted, ranges.last(i) - ranges.first(i) + 1);
                 addRange(pairs, ranges.first(i), count);
@@ -191,11 +204,8 @@ public sealed class StreamContent permits ChannelContent {
                     return new FilterMatches(SequenceRanges.fromPairs(pairs), ranges.first(i) + count - 1);
                 }
             }
-            if (run.last() >= end || !work.isLeft()) {
-                return new FilterMatches(SequenceRanges.fromPairs(pairs), Math.min(end, run.last()));
-            }
         }
-        return new FilterMatches(SequenceRanges.fromPairs(pairs), end);
+        return new FilterMatches(SequenceRanges.fromPairs(pairs), search.position() - 1);
     }
 
     private static void addRange(List<Long> pairs, long start, long count) {
@@ -208,115 +218,138 @@ public sealed class StreamContent permits ChannelContent {
         }
     }
 
-    /** The number of messages from this sequence on that match, or {@link WorkBudget#UNFINISHED}. */
+    /** The number of messages from this sequence on that match. The work must not run out. */
     public long count(SubjectFilter filter, long from, WorkBudget work) {
-        if (filter.isAll() && (from <= first || holes() == 0)) {
-            return from <= first ? messages : Math.max(0, last - from + 1);
-        }
-        long[] count = {0};
-        if (from <= first) {
-            return visitSubjects(filter, work, subject -> count[0] += subject.messages)
-                    ? count[0]
-                    : WorkBudget.UNFINISHED;
-        }
-        Runs runs = new Runs(filter, work);
-        for (RunManifest run = runs.from(from); run != null; run = runs.after(run)) {
-            if (!work.isLeft()) {
-                return WorkBudget.UNFINISHED;
-            }
-            count[0] += run.messages().count(filter, from, last);
-        }
-        return count[0];
+        return new MatchCounter(this, simplify(filter), work).from(from);
+    }
+
+    /** The number of subjects that match, if the zones know it; otherwise {@link WorkBudget#UNFINISHED}. */
+    public final long tryCountSubjects(SubjectFilter filter, WorkBudget work) {
+        MatchCount all = new MatchCounter(this, simplify(filter), work).sumOfZones();
+        return all.isExact() ? all.latest() : WorkBudget.UNFINISHED;
+    }
+
+    /** The number of messages with exactly this subject, from one row. Shortly after a large purge, it may be too high. */
+    public long estimateCount(ByteString subject) {
+        SubjectRow row = subject(subject);
+        return row != null && hasMessages(row) ? Math.min(messages, row.messages) : 0;
     }
 
     /** The last message that matches; 0 if there is none, or {@link WorkBudget#UNFINISHED}. Subjects without wildcards are always finished. */
     public long lastOf(SubjectFilter filter, WorkBudget work) {
-        long end = last;
-        for (int i = 0; i < RECENT_RUNS && !filter.isLiteral() && work.isLeft(); i++) {
-            work.spend(WorkBudget.ROW);
-            RunManifest run = runUpTo(end);
-            if (run == null) {
-                return 0;
-            }
-            SequenceRanges ranges = run.messages().ranges(filter, first, last);
-            if (ranges.ranges() > 0) {
-                return ranges.last(ranges.ranges() - 1);
-            }
-            end = run.first() - 1;
+        if (messages == 0) {
+            return 0;
+        } else if (filter.isLiteral()) {
+            return lastOfSubjects(filter, Long.MAX_VALUE, WorkBudget.unlimited());
         }
+        work.spend(WorkBudget.ROW);
+        RunManifest newest = work.isLeft() ? runUpTo(last) : null;
+        long found = newest == null ? 0 : highestOf(newest.messages().ranges(filter, first, last));
+        if (found == 0) {
+            found = lastOfSubjects(filter, SubjectScan.PROBE, work);
+        }
+        if (found != WorkBudget.UNFINISHED || !work.isLeft()) {
+            return found;
+        }
+        // Apply cannot continue a search later, so it keeps most of its work for reading the subjects in one go.
+        long reserved = work.isShareUsedUp() ? 0 : work.left() / 16 * 15;
+        work.reserve(reserved);
+        found = lastUpTo(filter, last, work);
+        work.releaseReserve();
+        return found != WorkBudget.UNFINISHED ? found : lastOfSubjects(filter, Long.MAX_VALUE, work);
+    }
+
+    /** 0 if there are no sequences. */
+    static long highestOf(SequenceRanges sequences) {
+        return sequences.ranges() == 0 ? 0 : sequences.last(sequences.ranges() - 1);
+    }
+
+    private long lastOfSubjects(SubjectFilter filter, long workMax, WorkBudget work) {
         long[] found = {0};
-        return visitSubjects(filter, work, subject -> found[0] = Math.max(found[0], subject.last))
+        return work.attempt(
+                        workMax,
+                        part -> new SubjectScan(this, filter)
+                                .visit(part, subject -> found[0] = Math.max(found[0], subject.last)))
                 ? found[0]
                 : WorkBudget.UNFINISHED;
     }
 
+    /** The last message up to this sequence that matches; 0 if there is none, or {@link WorkBudget#UNFINISHED}. */
+    public long lastUpTo(SubjectFilter filter, long to, WorkBudget work) {
+        RunSearch search = new RunSearch(this, filter, first, to, Order.DESCENDING, work);
+        if (search.next()) {
+            return highestOf(search.matches());
+        }
+        return search.isFinished() ? 0 : WorkBudget.UNFINISHED;
+    }
+
     /** The last message with exactly this subject; 0 if there is none, or if the cache of the index does not have the subject. */
     public long lastIfCached(ByteString subject) {
-        return index.getIfCached(SubjectRow.key(index, space, subject)) instanceof SubjectRow row ? row.last : 0;
+        return index.getIfCached(SubjectRow.key(index, space, subject)) instanceof SubjectRow row && hasMessages(row)
+                ? row.last
+                : 0;
     }
 
-    /** Passes on the last message of each subject that matches, in any order. The work must not run out. */
-    public void forEachLast(SubjectFilter filter, WorkBudget work, LongConsumer visitor) {
-        visitSubjects(filter, work, subject -> visitor.accept(subject.last));
+    /** Selects the last message of each subject that matches. The work must not run out. */
+    void selectLastPerSubject(SubjectFilter filter, Selection selection, WorkBudget work) {
+        new LastPerSubject(this, simplify(filter), work).select(selection);
     }
 
-    /** Passes on each subject that matches with its number of messages, in a stable order. The work must not run out. */
-    public void forEachSubject(SubjectFilter filter, WorkBudget work, ObjLongConsumer<ByteString> visitor) {
-        visitSubjects(filter, work, subject -> visitor.accept(subject.subject, subject.messages));
+    /** The last messages up to a sequence of the subjects that match, in any order. It ends with more than {@code max}. The work must not run out. */
+    public List<Long> lastPerSubjectUpTo(SubjectFilter filter, long to, int max, WorkBudget work) {
+        List<Long> found = new ArrayList<>();
+        new SubjectScan(this, filter).visitWhile(IndexKey.startOf(space.id()), work, subject -> {
+            long sequence =
+                    subject.last <= to ? subject.last : lastUpTo(SubjectFilter.literal(subject.subject), to, work);
+            if (sequence != 0) {
+                found.add(sequence);
+            }
+            return found.size() <= max;
+        });
+        return found;
     }
 
-    /** Reads each subject once at most, however many patterns it may match. Returns false if the work ran out. */
-    private boolean visitSubjects(SubjectFilter filter, WorkBudget work, Consumer<SubjectRow> visitor) {
-        record Start(IndexKey key, boolean isLiteral) {}
-        List<Start> starts = new ArrayList<>();
-        for (Pattern pattern : filter.patterns()) {
-            starts.add(
-                    pattern.isLiteral()
-                            ? new Start(SubjectRow.key(index, space, pattern.text()), true)
-                            : new Start(SubjectRow.prefixKey(index, space, pattern.prefix()), false));
+    /**
+     * Passes on the subjects that match with their numbers of messages, in a stable order. The work must not run out. The keys of an encrypted store are not
+     * ordered by name, so there the visitor gets all subjects, whatever it returns.
+     *
+     * @param after the subjects up to this name are not needed
+     * @param visitor returns whether it needs the subjects with later names
+     */
+    public void forEachSubject(
+            SubjectFilter filter, ByteString after, WorkBudget work, BiPredicate<ByteString, Long> visitor) {
+        IndexKey from = index.hashesNames()
+                ? IndexKey.startOf(space.id())
+                : SubjectRow.key(index, space, after).successor();
+        List<SubjectRow> page = new ArrayList<>();
+        new SubjectScan(this, filter).visitWhile(from, work, subject -> {
+            if (purged.isEmpty()) {
+                return visitor.test(subject.subject, subject.messages) || index.hashesNames();
+            }
+            page.add(subject);
+            return page.size() < SUBTRACTED_SUBJECTS || passOn(page, work, visitor) || index.hashesNames();
+        });
+        passOn(page, work, visitor);
+    }
+
+    private boolean passOn(List<SubjectRow> page, WorkBudget work, BiPredicate<ByteString, Long> visitor) {
+        boolean needsMore = true;
+        for (Map.Entry<ByteString, Long> subject :
+                purged.subtractFrom(page, work).entrySet()) {
+            needsMore = visitor.test(subject.getKey(), subject.getValue());
         }
-        starts.sort(Comparator.comparing(Start::key).thenComparing(Start::isLiteral));
-        IndexKey unread = IndexKey.startOf(space.id());
-        for (Start start : starts) {
-            work.checkInterrupted();
-            if (start.key.compareTo(unread) < 0) {
-                continue;
-            }
-            if (start.isLiteral) {
-                SubjectRow subject = index.get(space, start.key, SubjectRow::new);
-                if (subject != null) {
-                    visitor.accept(subject);
-                }
-                unread = start.key.successor();
-            } else if (visitPrefix(start.key, filter, work, visitor)) {
-                unread = start.key.prefixEnd();
-            } else {
-                return false;
-            }
-        }
-        return true;
+        page.clear();
+        return needsMore;
     }
 
-    private boolean visitPrefix(IndexKey prefix, SubjectFilter filter, WorkBudget work, Consumer<SubjectRow> visitor) {
-        IndexKey from = prefix;
-        IndexKey end = prefix.prefixEnd();
-        while (work.isLeft() && !work.isShareUsedUp()) {
-            List<SubjectRow> page = index.scan(space, from, end, Order.ASCENDING, SCAN_ROWS, SubjectRow::new);
-            work.spend(WorkBudget.ROW + (long) WorkBudget.SCANNED_ROW * page.size());
-            for (SubjectRow row : page) {
-                work.checkInterrupted();
-                work.spendOnStored(row.subject.size());
-                if (filter.matches(row.subject)) {
-                    visitor.accept(row);
-                }
-            }
-            if (page.size() < SCAN_ROWS) {
-                // Only the total may decide, because the order of the rows differs between stores.
-                return !work.isShareUsedUp();
-            }
-            from = SubjectRow.key(index, space, page.get(SCAN_ROWS - 1).subject).successor();
-        }
-        return false;
+    /** False if the row has only messages of {@link PurgedRuns}. */
+    final boolean hasMessages(SubjectRow subject) {
+        return subject.last >= first;
+    }
+
+    /** The zone of a run with stored messages. */
+    final Zone zone(long runFirst) {
+        return Objects.requireNonNull(index.get(space, Zone.key(space, runFirst), Zone::new));
     }
 
     @Nullable
@@ -371,40 +404,16 @@ public sealed class StreamContent permits ChannelContent {
         return run == null || !run.isEmpty() ? run : runUpTo(run.first() - 1);
     }
 
-    /** Walks the runs that may have messages of a filter: by their postings if it names a few subjects, and otherwise all. */
-    private final class Runs {
-        private final @Nullable List<SubjectRow> named;
-        private final WorkBudget work;
+    /** The run of a message that is stored, or is in the {@link PurgedRuns}. */
+    final RunManifest runOf(long sequence) {
+        return sequence < first ? purged.runOf(sequence) : Objects.requireNonNull(runFrom(sequence));
+    }
 
-        Runs(SubjectFilter filter, WorkBudget work) {
-            this.work = work;
-            named = filter.isLiteral() && filter.patterns().size() <= POSTING_LISTS_MAX
-                    ? filter.patterns().stream()
-                            .map(pattern -> subject(pattern.text()))
-                            .filter(Objects::nonNull)
-                            .toList()
-                    : null;
-        }
-
-        @Nullable
-        RunManifest from(long sequence) {
-            work.checkInterrupted();
-            return runFrom(sequence);
-        }
-
-        @Nullable
-        RunManifest after(RunManifest run) {
-            work.checkInterrupted();
-            work.spend(WorkBudget.ROW + run.length() / WorkBudget.SCANNED_ROW);
-            if (named == null) {
-                return runAfter(run.last());
-            }
-            long next = Long.MAX_VALUE;
-            for (SubjectRow subject : named) {
-                long candidate = subject.last > run.last() ? postings.ceiling(subject, run.last() + 1) : 0;
-                next = candidate == 0 ? next : Math.min(next, candidate);
-            }
-            return next == Long.MAX_VALUE ? null : run(next);
-        }
+    /** The nearest runs with messages that begin in {@code from..to}. They must not be changed. */
+    final List<RunManifest> runs(long from, long to, Order order, int max) {
+        List<RunManifest> runs = index.scan(
+                space, RunManifest.key(space, from), RunManifest.key(space, to + 1), order, max, RunManifest::new);
+        runs.removeIf(RunManifest::isEmpty);
+        return runs;
     }
 }

@@ -43,6 +43,7 @@ final class StreamContentEditor {
     private final boolean hasCounters;
     private final EffectCollector out;
     private StreamContent content;
+    private ZoneEditor zones;
 
     /** The rows that this command has used. Saves computing their keys, which may need hashes. */
     private final Map<ByteString, SubjectRow> subjects = new LinkedHashMap<>();
@@ -53,6 +54,7 @@ final class StreamContentEditor {
     private final List<MessageSet> stored = new ArrayList<>();
     private final TreeMap<Long, Removal> removals = new TreeMap<>();
     private @Nullable Removal lastRemoval;
+    private @Nullable RunManifest lastPurgedRun;
 
     /** The run that is being appended. */
     private @Nullable OpenRun open;
@@ -116,6 +118,7 @@ final class StreamContentEditor {
         this.out = out;
         this.content = content;
         index = content.index;
+        zones = new ZoneEditor(content);
         timestampNanos = stream.channel().messages().nextTimestamp(out.timeNanos());
     }
 
@@ -130,6 +133,20 @@ final class StreamContentEditor {
     /** The row of a subject; null if it has no messages. */
     @Nullable
     SubjectRow subject(ByteString subject) {
+        SubjectRow row = rowOf(subject);
+        return row != null && content.hasMessages(row) ? row : null;
+    }
+
+    /** Whether a subject has this many messages or more. It first removes as many purged messages from the row as the answer needs, and the work allows. */
+    boolean hasAtLeast(SubjectRow subject, long messages) {
+        boolean mayGoOn = !content.purged.isEmpty();
+        while (mayGoOn && subject.messages >= messages) {
+            mayGoOn = tryRemoveOldest(subject, content.first - 1) && work.isLeft();
+        }
+        return subject.messages >= messages;
+    }
+
+    private @Nullable SubjectRow rowOf(ByteString subject) {
         SubjectRow row = subjects.get(subject);
         if (row == null && !subject.equals(absent)) {
             work.spend(WorkBudget.ROW);
@@ -189,15 +206,16 @@ final class StreamContentEditor {
             open = run;
         }
         run.add(records, start, end);
-        if (run.directory.append(target.subject, size)) {
+        boolean isFirstInRun = run.directory.append(target.subject, size);
+        zones.onAppended(run.directory, target, 1, size);
+        if (isFirstInRun) {
             content.postings.add(target, run.directory.first());
         }
         content.last++;
-        content.bytes += size;
         if (hasCounters) {
             addCounter(new StreamRecordCursor(records.substring(start, end)));
         }
-        if (content.messages++ == 0) {
+        if (content.messages == 1) {
             moveFirstTo(run.directory);
         }
         target.messages++;
@@ -238,13 +256,12 @@ final class StreamContentEditor {
         }
         index.add(run);
         SubjectRow row = Objects.requireNonNullElseGet(subject(subject), () -> addSubject(subject));
-        content.postings.add(row, run.first());
         if (content.messages == 0) {
             moveFirstTo(run);
         }
+        zones.onAppended(run, row, run.length(), run.bytes());
+        content.postings.add(row, run.first());
         content.last = run.last();
-        content.messages += run.length();
-        content.bytes += run.bytes();
         if (run.first() <= stream.channel().messages().offloadedLast()) {
             content.offloadedBytes += run.bytes();
         }
@@ -253,15 +270,19 @@ final class StreamContentEditor {
         index.changed(row);
     }
 
+    /** The subject may still have a row for its purged messages. */
     private SubjectRow addSubject(ByteString slice) {
-        ByteString subject =
-                UnsafeByteOperations.unsafeWrap(slice.toByteArray()); // a slice would keep the whole entry in memory
-        SubjectRow row =
-                new SubjectRow(content.space, SubjectRow.key(index, content.space, subject), subject, content.last + 1);
-        index.add(row);
-        subjects.put(subject, row);
-        absent = null;
-        content.subjects++;
+        SubjectRow row = content.purged.isEmpty() ? null : rowOf(slice);
+        if (row == null) {
+            // A slice would keep the whole entry in memory.
+            ByteString subject = UnsafeByteOperations.unsafeWrap(slice.toByteArray());
+            row = new SubjectRow(
+                    content.space, SubjectRow.key(index, content.space, subject), subject, content.last + 1);
+            index.add(row);
+            subjects.put(subject, row);
+            absent = null;
+        }
+        content.onNewSubject(row.subject);
         return row;
     }
 
@@ -281,17 +302,21 @@ final class StreamContentEditor {
         }
     }
 
-    /** Removes a stored message of this run. */
+    /** Removes a message of this run. If it is in the {@link PurgedRuns}, only its rows are left to remove. */
     void remove(RunManifest run, long sequence) {
         work.spend(WorkBudget.MESSAGE);
-        SubjectRow subject = Objects.requireNonNull(subject(run.subjectAt(sequence)));
+        SubjectRow subject = Objects.requireNonNull(rowOf(run.subjectAt(sequence)));
         if (!content.timers.isEmpty()) {
             content.timers.onRemoved(sequence, subject, work);
         }
-        content.messages--;
-        content.bytes -= run.sizeAt(sequence);
-        if (sequence <= stream.channel().messages().offloadedLast()) {
-            content.offloadedBytes -= run.sizeAt(sequence);
+        if (sequence < content.first) {
+            stream.channel().changed();
+        } else {
+            zones.onRemoved(run, subject, sequence);
+            removalOf(run).offsets.set(run.offsetOf(sequence));
+            if (sequence <= stream.channel().messages().offloadedLast()) {
+                content.offloadedBytes -= run.sizeAt(sequence);
+            }
         }
         if (hasCounters) {
             CounterRow counter = CounterRow.of(content, sequence);
@@ -299,7 +324,6 @@ final class StreamContentEditor {
             index.remove(counter);
         }
 
-        removalOf(run).offsets.set(run.offsetOf(sequence));
         boolean hasLeftRun = run.remove(sequence);
         index.changed(run);
         if (run.isEmpty() && (open == null || open.directory != run)) {
@@ -307,9 +331,7 @@ final class StreamContentEditor {
         }
         removeFromSubject(subject, sequence, hasLeftRun ? run.first() : 0);
         if (content.messages == 0) {
-            content.first = content.last + 1;
-            content.firstRun = 0;
-            content.firstTimeNanos = 0;
+            moveFirstToEnd();
         } else if (sequence == content.first) {
             moveFirstTo(run.isEmpty() ? Objects.requireNonNull(content.runAfter(run.last())) : run);
         }
@@ -320,7 +342,6 @@ final class StreamContentEditor {
         if (--subject.messages == 0) {
             index.remove(subject);
             subjects.remove(subject.subject);
-            content.subjects--;
             return;
         }
         index.changed(subject);
@@ -329,6 +350,9 @@ final class StreamContentEditor {
         }
         if (sequence == subject.last) {
             subject.last = content.run(subject.runs.last()).lastOf(subject.subject);
+            if (content.hasMessages(subject)) {
+                zones.countLatest(subject.runs.last(), subject.subject, 1);
+            }
         }
     }
 
@@ -336,6 +360,12 @@ final class StreamContentEditor {
         content.first = run.next(content.first);
         content.firstRun = run.first();
         content.firstTimeNanos = run.timestampNanos();
+    }
+
+    private void moveFirstToEnd() {
+        content.first = content.last + 1;
+        content.firstRun = 0;
+        content.firstTimeNanos = 0;
     }
 
     private Removal removalOf(RunManifest run) {
@@ -363,7 +393,7 @@ final class StreamContentEditor {
 
     /** The run with the oldest message of a subject. */
     RunManifest oldestRunOf(SubjectRow subject) {
-        return run(content.postings.ceiling(subject, 0));
+        return run(content.postings.first(subject));
     }
 
     private RunManifest run(long first) {
@@ -375,9 +405,27 @@ final class StreamContentEditor {
         RunManifest run = oldestRunOf(subject);
         long oldest = run.firstOf(subject.subject);
         if (oldest <= last) {
+            if (oldest < content.first && run != lastPurgedRun) {
+                work.spend(WorkBudget.ROW);
+                lastPurgedRun = run;
+            }
             remove(run, oldest);
         }
         return oldest <= last;
+    }
+
+    /** Removes the stored messages of a subject up to a sequence, and leaves its purged ones to the ticks. Returns false if the work ran out. */
+    boolean tryRemoveThrough(SubjectRow subject, long last) {
+        while (subject.messages > 0 && content.hasMessages(subject)) {
+            RunManifest run = run(
+                    content.postings.pageWithCeiling(subject, content.firstRun).ceiling(content.firstRun));
+            long oldest = run.firstOf(subject.subject);
+            if (oldest > last || !work.isLeft()) {
+                return oldest > last;
+            }
+            remove(run, oldest);
+        }
+        return true;
     }
 
     /**
@@ -414,6 +462,40 @@ final class StreamContentEditor {
         return next;
     }
 
+    /** Drops the zones that end at this sequence or before, as far as the work allows. Their runs become {@link PurgedRuns}. */
+    void truncate(long last) {
+        finish();
+        long bytesBefore = content.bytes;
+        long dropped = zones.dropThrough(last, work);
+        if (dropped == 0) {
+            return;
+        }
+        // The oldest messages are offloaded first.
+        content.offloadedBytes = Math.max(0, content.offloadedBytes - (bytesBefore - content.bytes));
+        if (content.purged.isEmpty()) {
+            content.purged.from = content.firstRun;
+        }
+        if (content.messages == 0) {
+            moveFirstToEnd();
+        } else {
+            moveFirstTo(Objects.requireNonNull(content.runAfter(dropped)));
+        }
+        report(true, List.of(), List.of());
+    }
+
+    /** Removes messages of the {@link PurgedRuns} from the index, as far as the work allows. */
+    void removePurged(long messagesMax) {
+        long left = messagesMax;
+        while (!content.purged.isEmpty() && left > 0 && work.isLeft()) {
+            work.spend(WorkBudget.ROW);
+            stream.channel().changed();
+            RunManifest run = content.purged.advance();
+            for (; run != null && !run.isEmpty() && left > 0 && work.isLeft(); left--) {
+                remove(run, run.next(0));
+            }
+        }
+    }
+
     /** Removes all messages, whatever work is left. */
     void clear() {
         if (content.messages < DROPPED_MESSAGES_MIN && work.isLeft()) {
@@ -424,6 +506,7 @@ final class StreamContentEditor {
             finish();
             subjects.clear();
             content = stream.replaceContent();
+            zones = new ZoneEditor(content);
             report(true, List.of(), List.of());
         }
     }
@@ -463,11 +546,12 @@ final class StreamContentEditor {
         }
     }
 
-    private void report(boolean isCleared, List<MessageSet> appended, List<MessageSet> removed) {
+    private void report(boolean isTruncated, List<MessageSet> appended, List<MessageSet> removed) {
         content.version++;
         long id = stream.channel().id();
         stream.onChanged(
-                new StreamChange(id, content.version, content.first, content.last, isCleared, appended, removed, cause),
+                new StreamChange(
+                        id, content.version, content.first, content.last, isTruncated, appended, removed, cause),
                 out);
     }
 }

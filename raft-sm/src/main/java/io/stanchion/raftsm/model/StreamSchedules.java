@@ -33,7 +33,7 @@ public record StreamSchedules(Stream stream) {
         }
         MessageTimers timers = stream.content().timers;
         List<ScheduleStep.Due> due = timers.firstSchedules(STEP_SCHEDULES_MAX).stream()
-                .filter(queued -> queued.position <= nowNanos)
+                .filter(queued -> queued.position <= nowNanos && queued.sequence >= stream.content().first)
                 .map(queued -> Objects.requireNonNull(timers.of(queued.sequence)))
                 .map(timer -> new ScheduleStep.Due(timer.sequence, timer.dueNanos, timer.isPlanned))
                 .toList();
@@ -70,6 +70,7 @@ public record StreamSchedules(Stream stream) {
                 reply.setError(error);
             }
         }
+        endPurged();
         List<Reference> first = timers.firstSchedules(1);
         timers.dueNanos = first.isEmpty() ? MessageTimers.NONE : first.get(0).position;
         stream.channel().changed();
@@ -79,14 +80,18 @@ public record StreamSchedules(Stream stream) {
 
     private @Nullable Timer unchanged(ScheduleAdvance advance) {
         Timer timer = stream.content().timers.of(advance.getSequence());
-        return timer != null && timer.dueNanos == advance.getDueNanos() ? timer : null;
+        return timer != null && timer.sequence >= stream.content().first && timer.dueNanos == advance.getDueNanos()
+                ? timer
+                : null;
     }
 
     /** A message may use the room of the schedule that it deletes. Otherwise an account that is full of schedules would stay full. */
     private @Nullable ApiError fire(
             ScheduleAdvance advance, ByteString record, JetStreamLimits limits, EffectCollector out) {
         StorageQuota.Room room = stream.room(limits);
-        long freedBytes = advance.getNextNanos() == 0 ? runOf(advance).sizeAt(advance.getSequence()) : 0;
+        long freedBytes = advance.getNextNanos() == 0
+                ? stream.content().runOf(advance.getSequence()).sizeAt(advance.getSequence())
+                : 0;
         PublishConditions conditions = PublishConditions.newBuilder()
                 .setRollup(advance.getRollsUp() ? Rollup.SUBJECT : Rollup.NONE)
                 .build();
@@ -102,12 +107,23 @@ public record StreamSchedules(Stream stream) {
         if (schedule != null && advance.getNextNanos() != 0) {
             content.timers.reschedule(schedule, advance.getNextNanos(), nowNanos);
         } else if (schedule != null) {
-            ByteString subject = runOf(advance).subjectAt(schedule.sequence);
-            content.timers.endSchedule(schedule, Objects.requireNonNull(content.subject(subject)));
+            end(schedule);
         }
     }
 
-    private RunManifest runOf(ScheduleAdvance advance) {
-        return Objects.requireNonNull(stream.content().runFrom(advance.getSequence()));
+    /** The schedules of {@link PurgedRuns} must not hold up the others in the queue. */
+    private void endPurged() {
+        StreamContent content = stream.content();
+        if (!content.purged.isEmpty()) {
+            content.timers.firstSchedules(STEP_SCHEDULES_MAX).stream()
+                    .filter(queued -> queued.sequence < content.first)
+                    .forEach(queued -> end(Objects.requireNonNull(content.timers.of(queued.sequence))));
+        }
+    }
+
+    private void end(Timer schedule) {
+        StreamContent content = stream.content();
+        ByteString subject = content.runOf(schedule.sequence).subjectAt(schedule.sequence);
+        content.timers.endSchedule(schedule, Objects.requireNonNull(content.subject(subject)));
     }
 }

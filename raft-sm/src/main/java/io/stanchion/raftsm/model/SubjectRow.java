@@ -11,7 +11,7 @@ import io.stanchion.raftsm.model.row.StreamRowCache;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A subject with stored messages. The row is deleted with the last of them. */
+/** A subject with messages in the index. The row is deleted with the last of them. */
 final class SubjectRow extends IndexRow {
     private static final char KIND = 's';
 
@@ -23,7 +23,9 @@ final class SubjectRow extends IndexRow {
     /** Stands for the subject in the keys of its {@link PostingLists}: the sequence of the message that has created this row. */
     final long id;
 
+    /** Both include the messages of {@link PurgedRuns}. */
     long messages;
+
     long last;
 
     /** An unfinished roll-up removes the messages below this sequence. */
@@ -65,6 +67,15 @@ final class SubjectRow extends IndexRow {
         List<ByteString> parts = new ArrayList<>();
         addTokens(index, prefix, parts);
         return IndexKey.of(space, KIND, ByteString.copyFrom(parts));
+    }
+
+    /** Whether the keys of the subjects with this prefix are adjacent if their next tokens are equal. */
+    static boolean ordersTokenAfter(ByteString prefix) {
+        int tokens = 0;
+        for (int i = 0; i < prefix.size(); i++) {
+            tokens += prefix.byteAt(i) == '.' ? 1 : 0;
+        }
+        return tokens < PREFIX_TOKENS_MAX;
     }
 
     /** Adds a part for each token that ends with a dot, and returns where the rest begins. */

@@ -9,7 +9,6 @@ import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.TimerConditions;
 import io.stanchion.raftsm.model.MessageTimers.Timer;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +87,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
     private void advance(ByteString scheduler, String next, long storedNanos) {
         SubjectRow subject = editor.subject(scheduler);
         Timer schedule = subject == null ? null : timers().scheduleOf(subject);
-        if (subject == null || schedule == null) {
+        if (subject == null || schedule == null || schedule.sequence < editor.content().first) {
             return;
         } else if (!next.equals(TimerHeaders.PURGE)) {
             timers().reschedule(schedule, TimerHeaders.parseTime(next), storedNanos);
@@ -112,7 +111,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
 
     /** Removes one message at once, and leaves the other messages of its subject to the sweep. */
     private void purge(SubjectRow subject, long sequence) {
-        editor.remove(Objects.requireNonNull(editor.content().runFrom(sequence)), sequence);
+        editor.remove(editor.content().runOf(sequence), sequence);
         if (subject.messages > 0) {
             subject.keepFrom = subject.last + 1;
             stream.sweepLater(editor.oldestRunOf(subject).first(), subject.last);

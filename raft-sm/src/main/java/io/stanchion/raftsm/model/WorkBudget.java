@@ -4,6 +4,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Limits how much one batch, or one step of a reader, does in the index, so that neither blocks apply for long. It counts rows and messages,
@@ -37,6 +38,7 @@ public final class WorkBudget {
     private final boolean isShare;
     private boolean hasRunOut;
     private long left;
+    private long reserved;
     private BooleanSupplier isInterrupted = () -> false;
 
     private WorkBudget(long left) {
@@ -86,9 +88,51 @@ public final class WorkBudget {
         return left > 0;
     }
 
+    long left() {
+        return left;
+    }
+
+    /**
+     * Lets a task use a part of the work, and returns whether that part was enough. A task that runs out costs exactly its part. So replicas agree even if
+     * the task reads its rows in different orders.
+     */
+    boolean attempt(long workMax, Consumer<WorkBudget> task) {
+        long allowed = isShareUsedUp() ? 0 : Math.min(workMax, left);
+        if (allowed <= 0) {
+            return false;
+        }
+        WorkBudget part = new WorkBudget(allowed, isShare);
+        part.isInterrupted = isInterrupted;
+        task.accept(part);
+        spend(allowed - Math.max(0, part.left));
+        return part.isLeft();
+    }
+
+    /** Lets an {@link #attempt} fail. */
+    void giveUp() {
+        left = 0;
+    }
+
+    /** Withholds work until {@link #releaseReserve}. */
+    void reserve(long cost) {
+        left -= cost;
+        reserved += cost;
+    }
+
+    void releaseReserve() {
+        left += reserved;
+        reserved = 0;
+    }
+
+    /** For examining a run in a {@link RunSearch}. */
+    void spendOnRun(RunManifest run, Order order) {
+        spend(ROW + (isShare ? (long) MESSAGE * run.length() : run.length() / SCANNED_ROW));
+        spendOnWalk(run, order);
+    }
+
     void spend(long cost) {
         left -= cost;
-        hasRunOut |= left <= 0;
+        hasRunOut |= left + reserved <= 0;
     }
 
     void spendOnStored(long bytes) {

@@ -91,12 +91,7 @@ final class MessageBatchReader {
     private Selection select(StreamContent content, long from, long upTo) {
         List<Long> found = new ArrayList<>();
         if (isMultiLast) {
-            content.forEachSubject(filter, work, (subject, messages) -> {
-                long last = found.size() > SUBJECTS_MAX ? 0 : lastUpTo(content, SubjectFilter.literal(subject), upTo);
-                if (last != 0) {
-                    found.add(last);
-                }
-            });
+            found.addAll(content.lastPerSubjectUpTo(filter, upTo, SUBJECTS_MAX, work));
             Collections.sort(found);
             return new Selection(
                     found, found.stream().filter(sequence -> sequence >= from).count(), upTo);
@@ -109,31 +104,6 @@ final class MessageBatchReader {
         }
         return new Selection(
                 found, query.getStreamId() == 0 && !found.isEmpty() ? content.count(filter, from, work) : 0, upTo);
-    }
-
-    /** A binary search, because the index finds only the next message of a subject. Returns 0 if there is none. */
-    private long lastUpTo(StreamContent content, SubjectFilter subject, long upTo) {
-        long last = content.lastOf(subject, work);
-        if (last <= upTo) {
-            return last;
-        }
-        long low = firstBetween(content, subject, 1, upTo);
-        long high = upTo;
-        while (low != 0 && low < high) {
-            long middle = high - (high - low) / 2;
-            long next = firstBetween(content, subject, middle, high);
-            if (next == 0) {
-                high = middle - 1;
-            } else {
-                low = next;
-            }
-        }
-        return low;
-    }
-
-    private long firstBetween(StreamContent content, SubjectFilter subject, long from, long to) {
-        SequenceRanges found = content.matches(subject, from, to, 1, work).ranges();
-        return found.ranges() == 0 ? 0 : found.first(0);
     }
 
     /** Returns false if the search must be repeated. Only {@code multi_last} needs all of its selection. */

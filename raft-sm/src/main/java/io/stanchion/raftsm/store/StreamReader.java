@@ -38,6 +38,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -239,34 +240,44 @@ public final class StreamReader {
             if (withDeleted) {
                 addHoles(content, work, details);
             }
-            SubjectPage page = new SubjectPage(offset);
+            SubjectFilter filter = SubjectFilter.of(subjectsFilter);
+            SubjectPage page = new SubjectPage(offset, () -> content.tryCountSubjects(filter, work));
             if (!subjectsFilter.isEmpty()) {
-                content.forEachSubject(SubjectFilter.of(subjectsFilter), work, page::add);
+                content.forEachSubject(filter, ByteString.EMPTY, work, page::add);
             }
             page.subjects.sort(Comparator.comparing(SubjectCount::getSubject));
             details.addAllSubjects(page.subjects);
-            return new Details(info.toBuilder().setState(details).build(), page.total);
+            return new Details(info.toBuilder().setState(details).build(), Math.max(page.seen, page.counted));
         });
     }
 
     private static final class SubjectPage {
         private final List<SubjectCount> subjects = new ArrayList<>();
         private final int offset;
-        private long total;
+        private final LongSupplier counter;
+        private long seen;
         private long bytes;
 
-        private SubjectPage(int offset) {
+        /** The total by the zones, which are asked when the page is full; 0 until then. If they do not know it, all subjects must be read. */
+        private long counted;
+
+        private SubjectPage(int offset, LongSupplier counter) {
             this.offset = offset;
+            this.counter = counter;
         }
 
-        private void add(ByteString subject, long messages) {
-            if (total++ >= offset && subjects.size() < DETAILS_MAX && bytes < SUBJECT_BYTES_MAX) {
+        private boolean add(ByteString subject, long messages) {
+            seen++;
+            if (subjects.size() >= DETAILS_MAX || bytes >= SUBJECT_BYTES_MAX) {
+                counted = counted == 0 ? counter.getAsLong() : counted;
+            } else if (seen > offset) {
                 bytes += subject.size();
                 subjects.add(SubjectCount.newBuilder()
                         .setSubject(subject.toStringUtf8())
                         .setMessages(messages)
                         .build());
             }
+            return counted <= 0;
         }
     }
 

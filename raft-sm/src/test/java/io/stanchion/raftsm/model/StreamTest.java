@@ -117,11 +117,11 @@ class StreamTest {
     }
 
     @Test
-    void shouldWriteTwoRowsOfTheIndexForABulkRun() {
+    void shouldWriteThreeRowsOfTheIndexForABulkRun() {
         apply(StreamCommands.create(config()));
         apply(publish(4_000, i -> "s.a"));
 
-        assertThat(indexWrites).isEqualTo(2);
+        assertThat(indexWrites).isEqualTo(3);
         assertThat(stream().content().bytes()).isEqualTo(4_000 * 43);
         assertThat(state.channels()).isEmpty();
     }
@@ -201,8 +201,8 @@ class StreamTest {
                 .toList()));
         apply(publish(MANY, i -> "s." + i));
 
-        // The first ID has no generation to search.
-        assertThat(store.indexReads() - readsBefore).isEqualTo(moreIdsThanTheCacheHolds - 1);
+        // The first ID has no generation to search. Six zones begin.
+        assertThat(store.indexReads() - readsBefore).isEqualTo(moreIdsThanTheCacheHolds - 1 + 6);
     }
 
     @Test
@@ -360,8 +360,8 @@ class StreamTest {
                     .isEqualTo(expected.size());
         }
         assertThat(store.indexRows())
-                .as("the runs, and the other subject with its pages")
-                .isEqualTo(400 + 1 + 5);
+                .as("the runs, their zone, and the other subject with its pages")
+                .isEqualTo(400 + 1 + 1 + 5);
     }
 
     @Test
@@ -414,7 +414,7 @@ class StreamTest {
         nowNanos += TimeUnit.MINUTES.toNanos(1);
         apply(TICK);
 
-        assertThat(store.indexRows()).as("the run and its subject").isEqualTo(2);
+        assertThat(store.indexRows()).as("the run, its zone and its subject").isEqualTo(3);
     }
 
     @Test

@@ -82,13 +82,13 @@ class WorkSharesTest {
 
     @Test
     void shouldSearchForAnAccountAfterAnotherOneHasUsedUpItsWork() throws IOException {
-        publish(EVE, 3_000, i -> "s.a." + i, "");
+        publish(EVE, 3_000, i -> i == 0 ? "s.b" : "s.a." + i, "");
         publish(ANN, 500, i -> "s.a." + i, "");
 
         assertThat(apply(in(EVE, purge("s.a.*")), in(ANN, expectNoneOf("s.b.*")))
                         .getExceptionsList())
                 .isEmpty();
-        assertThat(messagesOf(EVE)).isPositive();
+        assertThat(messagesOf(EVE)).isGreaterThan(1);
     }
 
     @Test
@@ -106,7 +106,7 @@ class WorkSharesTest {
 
     @Test
     void shouldCountTheBytesOfTheSubjectsThatASearchReads() throws IOException {
-        publish(EVE, 2_000, i -> "s." + i + "x".repeat(4_000), "");
+        publish(EVE, 2_000, i -> "s." + i + "." + "x".repeat(4_000), "");
 
         assertThat(apply(in(EVE, expectNoneOf("s.*.none"))).getExceptionsList())
                 .extracting(unstored -> JetStreamError.of(unstored.getError()))
@@ -125,12 +125,14 @@ class WorkSharesTest {
     @Test
     void shouldCountTheSubjectsThatAPurgePassesInEitherDirection() throws IOException {
         for (int batch = 0; batch < 10; batch++) {
-            publish(EVE, 1_000, i -> "s.k." + i, "");
+            int first = 1_000 * batch;
+            publish(EVE, 1_000, i -> "s." + (first + i) + "." + i, "");
         }
-        CommandProto forwards = in(EVE, purge("s.a.*"));
+        CommandProto forwards = in(EVE, purge("s.*.none"));
         CommandProto backwards = in(
                 EVE,
-                StreamCommands.purge(PurgeProto.newBuilder().setFilter("s.a.*").setKeep(1)));
+                StreamCommands.purge(
+                        PurgeProto.newBuilder().setFilter("s.*.none").setKeep(1)));
 
         assertThat(List.of(apply(forwards), apply(backwards))).allMatch(StreamReply::hasResume);
     }

@@ -8,6 +8,7 @@ import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.stream.PublishConditions;
+import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.ScheduleAdvance;
 import io.stanchion.raftsm.MemoryStore;
 import io.stanchion.raftsm.StreamCommands;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MessageTimersSimulationTest {
     private static final long SECOND = StreamWorkload.SECOND;
     private static final long MARKER_SECONDS = 3;
+    private static final long ZONE_SEQUENCES = 8_192;
     private static final StoreSettings SMALL = new StoreSettings(0, 64 << 10, 64 << 10, 1 << 20, 1 << 20, 50);
 
     @Test
@@ -93,9 +95,14 @@ class MessageTimersSimulationTest {
         }
 
         void play() throws IOException {
-            apply(StreamCommands.create(config));
+            last = ZONE_SEQUENCES - 100;
+            apply(StreamCommands.create(config.setFirstSeq(last + 1)));
             for (int step = 0; step < 500; step++) {
                 nowNanos += random.nextLong(SECOND);
+                if (last > ZONE_SEQUENCES + 10 && last < ZONE_SEQUENCES + 60) {
+                    workBesidePurgedTimers();
+                    continue;
+                }
                 switch (random.nextInt(12)) {
                     case 0 -> changeMaxAge();
                     case 1, 2 -> delete(last - random.nextInt(20));
@@ -116,6 +123,17 @@ class MessageTimersSimulationTest {
             }
             List.copyOf(messages.keySet()).forEach(this::delete);
             assertThat(memory.indexRows()).isZero();
+        }
+
+        /** The first purge drops a zone. Its timers stay in the index, because no tick follows. */
+        private void workBesidePurgedTimers() {
+            apply(StreamCommands.purge(PurgeProto.newBuilder().setSequence(ZONE_SEQUENCES + 8)));
+            messages.headMap(ZONE_SEQUENCES + 8).clear();
+            compare();
+            plan();
+            commitAnyStep();
+            publish();
+            compare();
         }
 
         private void changeMaxAge() {

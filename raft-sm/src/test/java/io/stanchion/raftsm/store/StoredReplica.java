@@ -9,11 +9,16 @@ import io.stanchion.proto.command.ReplyProto;
 import io.stanchion.raftsm.StreamCommands;
 import io.stanchion.raftsm.cipher.Encryption;
 import io.stanchion.raftsm.command.BatchApplier;
+import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
+import io.stanchion.raftsm.delivery.jetstream.ScanResult;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.model.ConsumerScan;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.WorkBudget;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,9 +42,31 @@ final class StoredReplica implements AutoCloseable {
 
     /** Ascending. */
     static long[] lastPerSubject(StreamContent content, SubjectFilter filter) {
-        LongStream.Builder found = LongStream.builder();
-        content.forEachLast(filter, WorkBudget.unlimited(), found);
-        return found.build().sorted().toArray();
+        return consume(content, filter, 1, ScanRequest.Selection.LAST_PER_SUBJECT, content.last());
+    }
+
+    /** What the scans of a consumer find. The count of each scan must be right. */
+    static long[] consume(
+            StreamContent content,
+            SubjectFilter filter,
+            long from,
+            ScanRequest.Selection selection,
+            long selectionEnd) {
+        List<Long> found = new ArrayList<>();
+        List<Long> totals = new ArrayList<>();
+        for (long next = from; next <= content.last(); ) {
+            ScanRequest request = new ScanRequest(0, filter, next, selection, selectionEnd, true, 512, List.of());
+            ScanResult result = ConsumerScan.run(request, content, WorkBudget.unlimited());
+            totals.add(found.size() + result.count());
+            for (Range range : result.matches().ranges()) {
+                LongStream.rangeClosed(range.first(), range.last())
+                        .filter(sequence -> range.span().ceiling(sequence) == sequence)
+                        .forEach(found::add);
+            }
+            next = result.scannedUntil() + 1;
+        }
+        assertThat(totals).as("counts of %s from %d", filter, from).allMatch(total -> total == found.size());
+        return found.stream().mapToLong(Long::longValue).toArray();
     }
 
     Store store() {

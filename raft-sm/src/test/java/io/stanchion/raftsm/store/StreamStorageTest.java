@@ -211,11 +211,13 @@ class StreamStorageTest extends BucketFixture {
             put(replica, IntStream.range(0, 300), 10);
             SubjectFilter filter = SubjectFilter.of(
                     IntStream.range(0, 1_000).mapToObj(i -> "*.*.f" + i).toList());
-            AtomicInteger steps = new AtomicInteger();
-            WorkBudget work = WorkBudget.until(() -> steps.incrementAndGet() > 1_000 + 300);
+            AtomicInteger steps = new AtomicInteger(); // the patterns, the subjects, and the seeks of a skip scan
+            WorkBudget work = WorkBudget.until(() -> steps.incrementAndGet() > 1_000 + 300 + 4);
 
-            assertThat(replica.reader().<Long>readSnapshot(replica.id(), content -> content.count(filter, 1, work)))
-                    .isZero();
+            assertThat(replica.reader()
+                            .<List<Long>>readSnapshot(
+                                    replica.id(), content -> content.lastPerSubjectUpTo(filter, 300, 1, work)))
+                    .isEmpty();
             assertThatThrownBy(() ->
                             replica.reader().readSnapshot(replica.id(), content -> content.count(filter, 2, work)))
                     .isInstanceOf(CancellationException.class);
@@ -257,7 +259,7 @@ class StreamStorageTest extends BucketFixture {
             for (int i = 0; i < 10; i++) {
                 replica.apply(StreamCommands.publish(List.of(Message.of("s.keep" + i, ""))));
             }
-            put(replica, IntStream.range(0, 1_500), 1);
+            put(replica, IntStream.range(0, 1_000), 1);
             replica.flush();
             replica.apply(StreamCommands.purge(PurgeProto.newBuilder().setFilter("s.bucket.*")));
             replica.flush();
@@ -269,7 +271,7 @@ class StreamStorageTest extends BucketFixture {
                 replica.apply(search);
             }
 
-            assertThat(counters.getInternalDeleteSkippedCount()).isBetween(1_500L, 2_000L);
+            assertThat(counters.getInternalDeleteSkippedCount()).isBetween(1_000L, 1_500L);
         }
     }
 }

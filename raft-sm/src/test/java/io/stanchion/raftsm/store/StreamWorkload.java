@@ -52,7 +52,7 @@ public final class StreamWorkload {
         return withLimits(StreamCommands.config()
                 .setStorage(oneIn(3) ? StreamConfig.Storage.MEMORY : StreamConfig.Storage.FILE)
                 .setDuplicateWindowNanos(oneIn(2) ? 5 * SECOND : 90 * SECOND)
-                .setFirstSeq(oneIn(3) ? 1L << 40 : 0));
+                .setFirstSeq(oneIn(3) ? (1L << 40) - 10L * runMax : 0));
     }
 
     StreamConfig.Builder withLimits(StreamConfig.Builder config) {

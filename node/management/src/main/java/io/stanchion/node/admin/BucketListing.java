@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * One page of the keys of a bucket, or of the objects of an object store, by name. The index of an encrypted store has no order, so each page
- * scans the subjects and keeps the first names.
+ * One page of the keys of a bucket, or of the objects of an object store, by name. The index does not order the names of objects, the keys of a
+ * mirror, or anything in an encrypted store. There each page scans all subjects, and keeps the first names.
  */
 final class BucketListing {
     /** More than a page, because some keys turn out to be deleted. */
@@ -52,7 +52,9 @@ final class BucketListing {
 
     void run(JetStreamView view, MessageReader reader, int count, BooleanSupplier isTimeOver, AdminReply.Builder reply)
             throws AdminException {
-        reply.setUnfinished(!view.forEachSubject(stream.id(), filter(), isTimeOver, this::offer));
+        String after = isOrderedBySubject() ? "$KV." + bucket() + "." + request.getAfter() : "";
+        reply.setUnfinished(
+                !view.forEachSubject(stream.id(), filter(), ByteString.copyFromUtf8(after), isTimeOver, this::offer));
         boolean hasMore = candidates.size() == CANDIDATES_MAX;
         KeyInfo.Builder key = KeyInfo.newBuilder();
         StoredMessageDecoder page =
@@ -72,16 +74,24 @@ final class BucketListing {
         reply.setNextKey(hasMore || !candidates.isEmpty() ? key.getKey() : "");
     }
 
-    /** A mirror may have the subjects of another bucket. */
-    private SubjectFilter filter() throws AdminException {
-        String bucket = stream.config().hasMirror()
-                ? "*"
-                : stream.name().substring(stream.name().indexOf('_') + 1);
-        String keys = request.getPattern().isEmpty() ? ">" : request.getPattern();
-        return StoredMessageReader.filterOf(hasObjects ? "$O." + bucket + ".M.>" : "$KV." + bucket + "." + keys);
+    private boolean isOrderedBySubject() {
+        return !hasObjects && !stream.config().hasMirror();
     }
 
-    private void offer(ByteString subject, long revisions) {
+    /** A mirror may have the subjects of another bucket. */
+    private String bucket() {
+        return stream.config().hasMirror()
+                ? "*"
+                : stream.name().substring(stream.name().indexOf('_') + 1);
+    }
+
+    private SubjectFilter filter() throws AdminException {
+        String keys = request.getPattern().isEmpty() ? ">" : request.getPattern();
+        return StoredMessageReader.filterOf(hasObjects ? "$O." + bucket() + ".M.>" : "$KV." + bucket() + "." + keys);
+    }
+
+    /** Returns whether a later subject may belong on this page. */
+    private boolean offer(ByteString subject, long revisions) {
         String name = nameOf(subject.toStringUtf8());
         if (name.compareTo(request.getAfter()) > 0 && hasText.test(name)) {
             candidates.put(name, new Candidate(subject, revisions));
@@ -89,6 +99,7 @@ final class BucketListing {
                 candidates.pollLastEntry();
             }
         }
+        return candidates.size() < CANDIDATES_MAX || !isOrderedBySubject();
     }
 
     /** The subjects are {@code $KV.bucket.key} and {@code $O.store.M.name}, with the name of an object in Base64. */

@@ -8,13 +8,14 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.AccountUsage;
 import io.stanchion.proto.jetstream.ClusterInfo;
 import io.stanchion.raftsm.model.FilterMatches;
+import io.stanchion.raftsm.model.StreamContent;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What administration and monitoring can read of JetStream at a node. Thread-safe. The methods that read streams may wait for the disk. */
@@ -64,9 +65,13 @@ public interface JetStreamView {
     /** The last message with exactly this subject; 0 if there is none. */
     long lastOf(long streamId, ByteString subject);
 
-    /** Passes on each subject that matches with its number of messages, while apply continues. Returns false if the time was over before the end. */
+    /** As {@link StreamContent#forEachSubject}, while apply continues. Returns false if the time was over before the end. */
     boolean forEachSubject(
-            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor);
+            long streamId,
+            SubjectFilter filter,
+            ByteString after,
+            BooleanSupplier isTimeOver,
+            BiPredicate<ByteString, Long> visitor);
 
     /** Empty unless this node serves JetStream in the account. */
     Optional<JetStreamAdminClient> clientOf(String account);

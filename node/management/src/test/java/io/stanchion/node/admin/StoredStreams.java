@@ -29,8 +29,8 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Streams and consumers in memory, and a leader that answers at once with pages of two consumers. Every message is a minute old. */
@@ -161,7 +161,11 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public boolean forEachSubject(
-            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
+            long streamId,
+            SubjectFilter filter,
+            ByteString after,
+            BooleanSupplier isTimeOver,
+            BiPredicate<ByteString, Long> visitor) {
         return true;
     }
 

@@ -312,6 +312,10 @@ final class MatchCursor {
     /** Called before the dispatcher learns of the change. */
     void onChange(StreamChange change) {
         version = change.version();
+        if (change.isTruncated() && !change.isCleared() && window.position() < change.first() - 1) {
+            window.invalidate(); // the number of the removed matches is unknown
+            abandonScan();
+        }
         if (scan != null && scan.state == ScanState.RUNNING && !scan.tryRecord(change, filter)) {
             onMissedChange();
         }

@@ -32,6 +32,11 @@ final class MatchListCache {
         ranges += unpaidRanges;
     }
 
+    /** How many ranges fit without shortening a window. */
+    long room() {
+        return Math.max(0, RANGES_MAX - ranges);
+    }
+
     void remove(MatchWindow window) {
         Integer held = rangesByWindow.remove(window);
         ranges -= held == null ? 0 : held;

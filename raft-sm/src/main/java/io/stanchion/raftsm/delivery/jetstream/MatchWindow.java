@@ -28,6 +28,11 @@ final class MatchWindow {
     /** The usual length of a full list. Most of it is in the {@link MatchListCache}. */
     private static final int RANGES_LISTED = 64;
 
+    /** Each scan plans its search again. So a consumer with a backlog gets a longer list, from a small part of the room in the cache. */
+    private static final int RANGES_LISTED_MAX = 2_048;
+
+    private static final int CACHE_PARTS = 16;
+
     /** A range of matches has no indexes and no row, so this many cost as much as one pending range. */
     private static final int RANGES_PER_CHARGE = 6;
 
@@ -44,6 +49,9 @@ final class MatchWindow {
     private long count;
     private boolean isCounted;
     private int chargedRanges;
+
+    /** How many ranges the last scan could list without a charge. */
+    private int freeRanges = RANGES_LISTED;
 
     MatchWindow(long position, long selectionEnd, PendingRangeLimiter limits, MatchListCache cache) {
         this.position = position;
@@ -81,7 +89,7 @@ final class MatchWindow {
 
     /** The sequence before the first message that the start policy selects; 0 if it selects all. */
     long beforeSelection() {
-        return position < selectionEnd ? Math.min(selectionEnd, matches.first() - 1) : 0;
+        return position < selectionEnd ? Math.min(Math.min(selectionEnd, scannedUntil), matches.first() - 1) : 0;
     }
 
     /** Whether the next scan begins among the messages from which the start policy selects. */
@@ -171,7 +179,7 @@ final class MatchWindow {
 
     /** Removals split ranges, so the list may outgrow its limit. */
     private void limitMatches() {
-        int allowed = RANGES_LISTED + chargedRanges * RANGES_PER_CHARGE;
+        int allowed = freeRanges + chargedRanges * RANGES_PER_CHARGE;
         if (matches.rangeCount() > allowed + RANGES_LISTED) {
             truncate(allowed);
         }
@@ -222,11 +230,13 @@ final class MatchWindow {
         releaseCharge();
         int extra = isSelecting() ? limits.available() / 2 * RANGES_PER_CHARGE : 0;
         charge(extra);
-        return RANGES_LISTED + extra;
+        long wanted = isCounted ? Math.min(RANGES_LISTED_MAX, 4 * freeRanges) : 0;
+        freeRanges = (int) Math.max(RANGES_LISTED, Math.min(wanted, cache.room() / CACHE_PARTS));
+        return freeRanges + extra;
     }
 
     void chargeForList() {
-        charge(matches.rangeCount() - RANGES_LISTED);
+        charge(matches.rangeCount() - freeRanges);
         updateCache();
     }
 

@@ -120,7 +120,7 @@ final class StreamChangeFanOut {
 
     /** The newest comes last. */
     private List<MatchCursor> concernedBy(StreamChange change) {
-        if (change.isCleared() || !byFilter.isSelective()) {
+        if (change.isTruncated() || !byFilter.isSelective()) {
             return List.copyOf(cursors.keySet());
         }
         unfiltered.removeIf(cursor -> !cursor.needsAllChanges());

@@ -7,17 +7,22 @@ import java.util.List;
  *
  * @param version of the stream afterwards; it grows by one with each change
  * @param first the first sequence of the stream afterwards
- * @param isCleared whether all messages were removed without being listed; then both lists are empty
+ * @param isTruncated whether the messages before {@code first} were removed without being listed; then both lists are empty
  */
 public record StreamChange(
         long channelId,
         long version,
         long first,
         long last,
-        boolean isCleared,
+        boolean isTruncated,
         List<MessageSet> stored,
         List<MessageSet> removed,
         Cause cause) {
+    /** Whether all messages were removed without being listed. */
+    public boolean isCleared() {
+        return isTruncated && first > last;
+    }
+
     /** Why messages were removed. */
     public enum Cause {
         /** A limit of the stream, or a roll-up. */

@@ -68,6 +68,19 @@ public final class SequenceList {
         return sequence;
     }
 
+    /** The last sequence up to this one; 0 if there is none. */
+    public long floor(long to) {
+        if (to >= last) {
+            return last;
+        }
+        IndexRowReader reader = new IndexRowReader(deltas);
+        long found = 0;
+        for (long sequence = reader.number(); sequence <= to; sequence += reader.number()) {
+            found = sequence;
+        }
+        return found;
+    }
+
     /** Adds a sequence after all others. */
     public void add(long sequence) {
         if (length + Varints.BYTES_MAX > deltas.length) {

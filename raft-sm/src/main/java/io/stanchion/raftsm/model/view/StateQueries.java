@@ -1,13 +1,11 @@
 package io.stanchion.raftsm.model.view;
 
-import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.budget.MemoryStatus;
 import io.stanchion.raftsm.model.Channel;
 import io.stanchion.raftsm.model.ClientSession;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.Stream;
 import io.stanchion.raftsm.model.Subscription;
-import io.stanchion.raftsm.model.WorkBudget;
 import io.stanchion.raftsm.model.limits.PatternLimits;
 import io.stanchion.raftsm.model.limits.ReplicatedSettings;
 import java.util.ArrayList;
@@ -119,9 +117,7 @@ public final class StateQueries {
         return new ChannelStatus(
                 channel.id(),
                 channel.name(),
-                viewed == null
-                        ? channel.messages().count()
-                        : viewed.content().count(SubjectFilter.literal(channel.subject()), 0, WorkBudget.unlimited()),
+                viewed == null ? channel.messages().count() : viewed.content().estimateCount(channel.subject()),
                 channel.bytes(),
                 channel.source().first(),
                 channel.source().last(),

@@ -30,8 +30,8 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -151,10 +151,14 @@ public record NodeJetStreamView(
 
     @Override
     public boolean forEachSubject(
-            long streamId, SubjectFilter filter, BooleanSupplier isTimeOver, ObjLongConsumer<ByteString> visitor) {
+            long streamId,
+            SubjectFilter filter,
+            ByteString after,
+            BooleanSupplier isTimeOver,
+            BiPredicate<ByteString, Long> visitor) {
         try {
             var unused = machine.streams().readSnapshot(streamId, content -> {
-                content.forEachSubject(filter, WorkBudget.until(isTimeOver), visitor);
+                content.forEachSubject(filter, after, WorkBudget.until(isTimeOver), visitor);
                 return true;
             });
             return true;
