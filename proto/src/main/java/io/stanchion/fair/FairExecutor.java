@@ -7,6 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the tasks of a {@link FairQueue}, with a thread for each slot. Threads start on demand, and end when idle. Thread-safe. */
@@ -68,6 +69,16 @@ public final class FairExecutor implements AutoCloseable {
     /** Returns false if the task has already started. */
     public synchronized boolean cancel(Runnable task) {
         return tasks.remove(task);
+    }
+
+    public synchronized boolean isWaiting(Runnable task) {
+        return tasks.contains(task);
+    }
+
+    /** Drops the other tasks that have not started, and returns how many remain. The predicate is called with the lock. */
+    public synchronized int retainWaiting(Predicate<Runnable> isKept) {
+        tasks.retainIf(isKept);
+        return tasks.size();
     }
 
     /** The number of tasks of an account that have not started. */

@@ -3,7 +3,6 @@ package io.stanchion.fair;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -94,7 +93,19 @@ public final class FairQueue<T> {
     }
 
     public void clear() {
-        List.copyOf(queued.keySet()).forEach(this::remove);
+        retainIf(item -> false);
+    }
+
+    public void retainIf(Predicate<T> isKept) {
+        queued.keySet().stream().filter(isKept.negate()).toList().forEach(this::remove);
+    }
+
+    public boolean contains(T item) {
+        return queued.containsKey(item);
+    }
+
+    public int size() {
+        return queued.size();
     }
 
     public boolean isEmpty() {

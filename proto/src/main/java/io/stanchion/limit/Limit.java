@@ -90,6 +90,7 @@ public enum Limit {
     TERMINATED_ADVISORIES(Action.DROPS),
     AUDIT_SIZE(Action.DROPS),
     DELETED_DETAILS(Action.DROPS),
+    PENDING_COUNT(Action.DROPS),
 
     // Monitoring
     HTTP_CONNECTIONS(Action.CLOSES),

@@ -78,6 +78,8 @@ public final class JetStreamLeader implements JetStreamSink {
     public boolean hasTimeToMatch = true;
     public int followedChanges;
     public int scans;
+    int cancelledScans;
+    boolean areQueriesAwaited = true;
     public int reaches;
     public int urgentReports;
 
@@ -290,7 +292,7 @@ public final class JetStreamLeader implements JetStreamSink {
 
     void query(Query.Builder query, Consumer<QueryReply> onReply) {
         takeEffects();
-        consumers.query(StreamLog.ACCOUNT, query.setStream(StreamLog.STREAM).build(), onReply);
+        consumers.query(StreamLog.ACCOUNT, query.setStream(StreamLog.STREAM).build(), () -> areQueriesAwaited, onReply);
     }
 
     public boolean runOtherThread() {
@@ -426,6 +428,12 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public void cancel(long member) {
         timers.remove(member);
+    }
+
+    @Override
+    public void cancelScan(long member) {
+        cancelledScans++;
+        otherThreads.clear(); // such tests have one consumer
     }
 
     @Override

@@ -574,6 +574,11 @@ public enum Difference {
             "With `last` or `last_per_subject`, keeps the messages that it has selected when the filter changes. With `last_per_subject`, can miscount `num_pending`, and lets a pull wait if a selected message was removed.",
             "Selects again after a change of the filter or the leader. A subject that has a newer message by then gets only the messages that are newer than the consumer. Counts exactly.",
             "The consumer gets the latest message of each subject of its present filter, and all new messages."),
+    SLOW_PENDING_COUNT(
+            Area.CONSUMERS,
+            "Answers the creation of a consumer when it has counted `num_pending`.",
+            "If counting takes more than 2 s, [may answer with an upper bound](jetstream.md#slow-reads), and logs a warning. `CONSUMER.INFO` and deliveries have the exact number.",
+            "The subjects are on disk. With some filters on a very large stream, the client would time out."),
     DELIVERY_DURING_PUBLISH(
             Area.CONSUMERS,
             "Can deliver a message before the rest of its atomic batch is stored, and before the limits or a rollup have applied.",

@@ -47,7 +47,7 @@ final class ApiCall {
     /** The body is also kept as a command, and as the bytes of a log entry. */
     static final int BODY_COPIES = 3;
 
-    /** A command waits for its turn as long as it would wait for a leader. Its client has timed out by then. */
+    /** A command waits for its turn as long as it would wait for a leader. Its client has timed out by then. A purge that has begun continues. */
     private static final long QUEUED_NANOS_MAX = TimeUnit.SECONDS.toNanos(25);
 
     /** A prefetch buffer has stopped by then, even if it has missed its recall. */
@@ -291,10 +291,11 @@ final class ApiCall {
 
         CommandProto built = command.setLinkEpoch(linkEpoch).build();
         long queuedNanos = System.nanoTime();
+        boolean hasBegun = built.getStream().getPurge().hasResume();
         commands.add(user(), release -> {
             // Not behind the requests of the user, which may be many.
             Runnable onEnded = () -> service.resources().execute(service.account(), commands, release);
-            if (System.nanoTime() - queuedNanos > QUEUED_NANOS_MAX) {
+            if (!hasBegun && System.nanoTime() - queuedNanos > QUEUED_NANOS_MAX) {
                 onEnded.run();
                 failForOverload();
                 return;

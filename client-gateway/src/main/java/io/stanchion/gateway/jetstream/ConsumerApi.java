@@ -125,7 +125,12 @@ final class ConsumerApi {
             if (!reply.hasError()) {
                 call.reportIdentity(reply.getStreamIdentity());
                 String name = reply.getName().isEmpty() ? put.getName() : reply.getName();
-                respondWithInfo(call, ConsumerQuery.newBuilder().setName(name).setAsCreated(reply.getCreated()));
+                respondWithInfo(
+                        call,
+                        Query.newBuilder()
+                                .setConsumerInfo(
+                                        ConsumerQuery.newBuilder().setName(name).setAsCreated(reply.getCreated()))
+                                .setMayEstimate(!needsExactCount(put.getConfig())));
             } else if (reply.getNeedsFullOverlapCheck()) {
                 put(call, put.setFullOverlapCheck(true));
             } else if (!bound.isEmpty()
@@ -138,6 +143,11 @@ final class ConsumerApi {
         });
     }
 
+    /** Client libraries watch and list the keys of a bucket with such consumers. After an early response, they could take silence for the end of the list. */
+    private static boolean needsExactCount(ConsumerConfig config) {
+        return !config.getDeliverSubject().isEmpty() && config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_NONE;
+    }
+
     /** @param queueGroup if it is not empty, only its members count */
     private static boolean hasListener(Router router, Subject subject, String queueGroup) {
         return queueGroup.isEmpty()
@@ -147,13 +157,13 @@ final class ConsumerApi {
 
     static void info(ApiCall call) throws ApiException {
         call.requireEmptyBody();
-        respondWithInfo(call, ConsumerQuery.newBuilder().setName(call.consumer()));
+        respondWithInfo(
+                call,
+                Query.newBuilder().setConsumerInfo(ConsumerQuery.newBuilder().setName(call.consumer())));
     }
 
-    private static void respondWithInfo(ApiCall call, ConsumerQuery.Builder query) {
-        call.query(
-                Query.newBuilder().setConsumerInfo(query),
-                reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
+    private static void respondWithInfo(ApiCall call, Query.Builder query) {
+        call.query(query, reply -> call.respond(ConsumerInfoJson.of(reply.getConsumers(0), reply.getCluster())));
     }
 
     static void delete(ApiCall call) throws ApiException {

@@ -68,6 +68,6 @@ final class ConsumerControlApi {
     }
 
     private static void query(ApiCall call, ConsumerQuery.Builder query, ApiCall.Step<QueryReply> next) {
-        call.query(Query.newBuilder().setConsumerInfo(query.setName(call.consumer())), next);
+        call.query(Query.newBuilder().setMayEstimate(true).setConsumerInfo(query.setName(call.consumer())), next);
     }
 }

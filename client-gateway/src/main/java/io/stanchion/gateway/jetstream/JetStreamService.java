@@ -163,7 +163,7 @@ public final class JetStreamService implements AutoCloseable {
 
     /** Whether no response is waiting for a reconnecting client, and no query or advisory for its turn. */
     public boolean hasAnsweredAll() {
-        return !pacer.hasBurst() && responses.areSent() && advisories.isIdle();
+        return pacer.hasSentAll() && responses.areSent() && advisories.isIdle();
     }
 
     /** Stops accepting requests and messages. Those that are under way are still answered. */

@@ -2,7 +2,7 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
-import io.stanchion.gateway.core.Timers;
+import io.stanchion.fair.QueryBacklog;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
@@ -15,6 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +31,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A burst of queries of the JSON API is paced wherever their inboxes are. Each travels to the leader in a frame of its own, and tens of thousands
  * of frames in the mesh would delay the messages of all accounts by seconds.
+ *
+ * <p>Streams take turns in each queue. Some slots are reserved for streams that run no query, so slow queries hold up only their own stream.
  */
 final class QueryPacer implements OutputBacklog {
     /** Each may add 1 MB to a queue, in which the messages of other accounts wait behind it. */
     static final int RUNNING_MAX = 8;
 
-    /** This many queries of the JSON API run without a queue. From the queue of a burst, twice as many run, half of them for one user. */
+    private static final int RESERVED_SLOTS = 4;
+
+    /** This many queries of the JSON API run without a queue. From the queue of a burst, twice as many run, half of them for one user and stream. */
     private static final int API_RUNNING_MAX = 256;
 
     /** The heap that a waiting query takes besides its subjects and its body. */
@@ -42,23 +49,25 @@ final class QueryPacer implements OutputBacklog {
     /** For the queries that need object storage. It is small, because the other queries of their users are charged to the same memory. */
     static final int OFFLOADED_BYTES_MAX = 1 << 20;
 
-    /** As long as any call waits for the leader. */
-    private static final long WAIT_MILLIS_MAX = 4_000;
+    /** A query that has waited this long behind a failed one fails too, so that its client learns the reason. */
+    private static final long FAILING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final LeaderReply UNAVAILABLE =
-            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
+    /** A client that reconnects keeps its inbox, and still waits. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int CONGESTED_QUERIES = 256;
     private static final long POLL_MILLIS = 2;
 
     private final JetStreamContext context;
     private final Semaphore unpaced = new Semaphore(API_RUNNING_MAX);
+    private final SharedSearches searches = new SharedSearches(this::execute);
+    private final AtomicLong leaderFailures = new AtomicLong();
+    private final AtomicLong storageFailures = new AtomicLong();
 
     // Guarded by this. The paths take turns, so a congested path holds up only its own queries.
-    private final FairQueue<Waiting> queue = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
-    private final FairQueue<Waiting> offloaded = new FairQueue<>(ConcurrencyLimits.of(RUNNING_MAX));
-    private final FairQueue<Waiting> burst =
-            new FairQueue<>(new ConcurrencyLimits(2 * API_RUNNING_MAX, 2 * API_RUNNING_MAX, API_RUNNING_MAX));
+    private final FairQueue<Waiting> queue = newQueue(RUNNING_MAX, RUNNING_MAX);
+    private final FairQueue<Waiting> offloaded = newQueue(RUNNING_MAX, RUNNING_MAX);
+    private final FairQueue<Waiting> burst = newQueue(2 * API_RUNNING_MAX, API_RUNNING_MAX);
     private long offloadedBytes;
     private boolean isPollScheduled;
 
@@ -75,39 +84,64 @@ final class QueryPacer implements OutputBacklog {
         this.context = context;
     }
 
-    /** @param onStarted runs before the first call to the leader: now, or later on any thread */
+    private static FairQueue<Waiting> newQueue(int shared, int perFlow) {
+        return new FairQueue<>(new ConcurrencyLimits(shared + RESERVED_SLOTS, shared, perFlow));
+    }
+
+    /** @param onStarted runs before the first call to the leader: now, or later on any thread. It may not run if the request shares a call or fails */
     void submit(@Nullable ReplyAddress to, LeaderRequest request, Runnable onStarted, Responder responder) {
+        submit(to, request, onStarted, responder, (isAwaited, all) -> {
+            onStarted.run();
+            context.leader().call(request, isAwaited, reply -> all.respond(reply, () -> {}));
+        });
+    }
+
+    /** @param sendLocal for an inbox on this node */
+    private void submit(
+            @Nullable ReplyAddress to,
+            LeaderRequest request,
+            Runnable onStarted,
+            Responder responder,
+            BiConsumer<BooleanSupplier, Responder> sendLocal) {
+        long since = context.router().nanoTime();
+        BooleanSupplier isAwaited = () -> context.router().nanoTime() - since < RECONNECT_NANOS
+                || (to != null && to.hasInterest(context.router()));
         AnnouncedPath path = remotePath(to);
         if (path != null) {
-            new PacedQuery(to, path, path.connection(), request, responder).submit(onStarted);
+            new PacedQuery(to, path, path.connection(), request, isAwaited, responder).submit(onStarted);
+        } else if (SharedSearches.isSearch(request.getRead())) {
+            searches.add(request, new SharedSearches.Caller(isAwaited, responder, sendLocal));
         } else {
-            onStarted.run();
-            context.leader().call(request, reply -> responder.respond(reply, () -> {}));
+            sendLocal.accept(isAwaited, responder);
         }
     }
 
     /** As {@link #submit}, for the JSON API. */
     void submitApiQuery(Owner user, @Nullable ReplyAddress to, LeaderRequest request, Responder responder) {
-        AnnouncedPath path = remotePath(to);
-        if (path != null) {
-            new PacedQuery(to, path, path.connection(), request, responder).submit(() -> {});
-        } else if (!hasBurst() && unpaced.tryAcquire()) {
-            context.leader().call(request, reply -> {
-                unpaced.release();
-                responder.respond(reply, () -> {});
-            });
-        } else {
-            // No send window limits this response, so the next query need not wait for it.
-            Responder early = (reply, onAnswered) -> {
-                responder.respond(reply, () -> {});
-                onAnswered.run();
-            };
-            new PacedQuery(to, null, user, request, early).submitInBurst();
-        }
+        submit(to, request, () -> {}, responder, (isAwaited, all) -> {
+            if (!hasBurst() && unpaced.tryAcquire()) {
+                context.leader().call(request, isAwaited, reply -> {
+                    unpaced.release();
+                    all.respond(reply, () -> {});
+                });
+            } else {
+                // No send window limits this response, so the next query need not wait for it.
+                Responder early = (reply, onAnswered) -> {
+                    all.respond(reply, () -> {});
+                    onAnswered.run();
+                };
+                new PacedQuery(to, null, user, request, isAwaited, early).submitInBurst();
+            }
+        });
+    }
+
+    /** Whether no query of a client of this node waits to be sent. */
+    boolean hasSentAll() {
+        return !hasBurst() && searches.isEmpty();
     }
 
     /** Whether queries of the JSON API wait because of their number. */
-    synchronized boolean hasBurst() {
+    private synchronized boolean hasBurst() {
         return !burst.isEmpty();
     }
 
@@ -126,18 +160,18 @@ final class QueryPacer implements OutputBacklog {
         private final Object flow;
 
         private final LeaderRequest request;
+        private final BooleanSupplier isAwaited;
         private final Responder responder;
         private final long bytes;
-
-        /** Set while the query counts in {@link #offloadedBytes}. Guarded by the pacer. */
-        private Timers.@Nullable Timer timeout;
 
         PacedQuery(
                 @Nullable ReplyAddress to,
                 @Nullable AnnouncedPath path,
                 Object flow,
                 LeaderRequest request,
+                BooleanSupplier isAwaited,
                 Responder responder) {
+            this.isAwaited = isAwaited;
             this.path = path;
             this.request = request;
             this.responder = responder;
@@ -146,36 +180,50 @@ final class QueryPacer implements OutputBacklog {
         }
 
         void submit(Runnable onStarted) {
-            Waiting waiting = new Waiting(path, onAnswered -> {
-                onStarted.run();
-                askWithoutObjectStorage(onAnswered);
-            });
-            synchronized (QueryPacer.this) {
-                queue.add(context.account(), flow, waiting);
-            }
+            enqueue(queue, withoutObjectStorage(), leaderFailures, onStarted, this::onLocalReply);
             Backpressure.onAdded(QueryPacer.this, OVERHEAD_BYTES);
             startReady();
         }
 
         void submitInBurst() {
             record(Limit.QUERY_BACKLOG, "queries wait, because many are open account={}");
-            long deadline = context.router().nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
-            Waiting waiting = new Waiting(null, onAnswered -> {
-                if (context.router().nanoTime() - deadline > 0) {
-                    responder.respond(onOverloaded(), onAnswered);
-                } else {
-                    askWithoutObjectStorage(onAnswered);
-                }
-            });
-            synchronized (QueryPacer.this) {
-                burst.add(context.account(), flow, waiting);
-            }
+            enqueue(burst, withoutObjectStorage(), leaderFailures, () -> {}, this::onLocalReply);
             startReady();
         }
 
-        private void askWithoutObjectStorage(Runnable onAnswered) {
-            LeaderRequest local = request.toBuilder().setLocalOnly(true).build();
-            context.leader().call(local, reply -> onLocalReply(reply, onAnswered));
+        private LeaderRequest withoutObjectStorage() {
+            return request.toBuilder().setLocalOnly(true).build();
+        }
+
+        private void enqueue(
+                FairQueue<Waiting> line, LeaderRequest sent, AtomicLong failures, Runnable onStarted, Responder next) {
+            String stream = request.getRead().getStream();
+            long since = context.router().nanoTime();
+            long failuresBefore = failures.get();
+            Waiting waiting = new Waiting(path, onAnswered -> {
+                long waited = context.router().nanoTime() - since;
+                if (waited > FAILING_NANOS && failures.get() != failuresBefore) {
+                    next.respond(onOverloaded(), onAnswered);
+                } else if (waited > FAILING_NANOS && !isAwaited.getAsBoolean()) {
+                    next.respond(failure(LeaderReply.Failure.ABANDONED), onAnswered);
+                } else if (QueryBacklog.isStale(waited, () -> sizeOf(line, stream, flow))) {
+                    context.router()
+                            .limitCounters()
+                            .record(Limit.QUERY_OVERLOAD, QueryBacklog.WARNING, context.account(), stream);
+                    next.respond(failure(LeaderReply.Failure.OVERLOADED), onAnswered);
+                } else {
+                    onStarted.run();
+                    context.leader().call(sent, isAwaited, reply -> {
+                        if (reply.getFailure() == LeaderReply.Failure.UNAVAILABLE) {
+                            failures.incrementAndGet();
+                        }
+                        next.respond(reply, onAnswered);
+                    });
+                }
+            });
+            synchronized (QueryPacer.this) {
+                line.add(stream, flow, waiting);
+            }
         }
 
         private void onLocalReply(LeaderReply reply, Runnable onAnswered) {
@@ -189,48 +237,35 @@ final class QueryPacer implements OutputBacklog {
         }
 
         private boolean tryAddOffloaded() {
-            Waiting waiting = new Waiting(
-                    path, onAnswered -> context.leader().call(request, reply -> endOffloaded(reply, onAnswered)));
             synchronized (QueryPacer.this) {
                 if (offloadedBytes + bytes > OFFLOADED_BYTES_MAX) {
                     return false;
                 }
                 offloadedBytes += bytes;
-                offloaded.add(context.account(), flow, waiting);
-                timeout = context.timers().schedule(WAIT_MILLIS_MAX, () -> execute(() -> expire(waiting)));
-                return true;
             }
-        }
-
-        private void expire(Waiting waiting) {
-            synchronized (QueryPacer.this) {
-                offloaded.remove(waiting);
-            }
-            endOffloaded(onOverloaded(), () -> {});
-        }
-
-        /** The client gets the reply or the timeout, whichever comes first. */
-        private void endOffloaded(LeaderReply reply, Runnable onAnswered) {
-            Timers.Timer open;
-            synchronized (QueryPacer.this) {
-                open = timeout;
-                timeout = null;
-                offloadedBytes -= open == null ? 0 : bytes;
-            }
-            if (open == null) {
-                onAnswered.run();
-            } else {
-                open.cancel();
+            enqueue(offloaded, request, storageFailures, () -> {}, (reply, onAnswered) -> {
+                synchronized (QueryPacer.this) {
+                    offloadedBytes -= bytes;
+                }
                 responder.respond(reply, onAnswered);
-            }
+            });
+            return true;
         }
+    }
+
+    private synchronized int sizeOf(FairQueue<Waiting> line, String stream, Object flow) {
+        return line.size(stream, flow);
+    }
+
+    private static LeaderReply failure(LeaderReply.Failure reason) {
+        return LeaderReply.newBuilder().setFailure(reason).build();
     }
 
     private LeaderReply onOverloaded() {
         record(
                 Limit.QUERY_OVERLOAD,
                 "refused a query, because too many wait for the leader or for object storage account={}");
-        return UNAVAILABLE;
+        return failure(LeaderReply.Failure.UNAVAILABLE);
     }
 
     private void record(Limit limit, String format) {
@@ -287,7 +322,7 @@ final class QueryPacer implements OutputBacklog {
 
     @Override
     public synchronized boolean isCongested() {
-        return queue.size(context.account()) >= CONGESTED_QUERIES;
+        return queue.size() >= CONGESTED_QUERIES;
     }
 
     @Override

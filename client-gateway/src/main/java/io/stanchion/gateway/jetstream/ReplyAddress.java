@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.ExportingClient;
+import io.stanchion.gateway.core.router.RoutedReplyPrefix;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,12 @@ public record ReplyAddress(
                         SubjectAuthorizer.permissionsOf(sender),
                         reply),
                 otherAccount);
+    }
+
+    /** Whether a response could reach anybody. The interest behind a routed reply is unknown. */
+    boolean hasInterest(Router responding) {
+        return RoutedReplyPrefix.isIn(subject)
+                || (otherAccount == null ? responding : otherAccount).hasInterest(subject);
     }
 
     /** The message has no sender, so no service and no stream takes it for a request. */

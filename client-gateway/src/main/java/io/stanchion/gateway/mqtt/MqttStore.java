@@ -78,6 +78,7 @@ final class MqttStore {
     private final AtomicInteger outstanding = new AtomicInteger(1);
 
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    private volatile boolean isDraining;
 
     MqttStore(StreamAccess streams, StorageReserve reserve, String cluster, PublishingClient client) {
         this.streams = streams;
@@ -402,6 +403,7 @@ final class MqttStore {
 
     /** Completes when no command of this client waits any more. To be called once. */
     CompletableFuture<?> drain() {
+        isDraining = true;
         onAnswered();
         return drained;
     }
@@ -428,7 +430,8 @@ final class MqttStore {
                 .setUser(client.login().user())
                 .setRead(query)
                 .build();
-        streams.leader().call(request, reply -> {
+        boolean isSearch = query.getMessage().hasBatch(); // the other queries also serve to clean up
+        streams.leader().call(request, () -> !(isSearch && isDraining), reply -> {
             QueryReply read = reply.getRead();
             if (reply.getFailure() == LeaderReply.Failure.NONE) {
                 complete(result, read, read.hasError() ? read.getError() : null, JetStreamError.NO_MESSAGE_FOUND);

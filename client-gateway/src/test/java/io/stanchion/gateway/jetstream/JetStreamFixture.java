@@ -36,6 +36,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -59,6 +60,7 @@ final class JetStreamFixture implements LeaderRpcClient {
     final RecordedLog log = new RecordedLog();
     final Queue<Runnable> timers = new ArrayDeque<>();
     final List<LeaderRequest> calls = new ArrayList<>();
+    final List<BooleanSupplier> areAwaited = new ArrayList<>();
 
     /** Headers and payload, with apostrophes for quotation marks. */
     final List<String> answers = new ArrayList<>();
@@ -171,8 +173,9 @@ final class JetStreamFixture implements LeaderRpcClient {
     }
 
     @Override
-    public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
+    public void call(LeaderRequest request, BooleanSupplier isAwaited, Consumer<LeaderReply> onReply) {
         calls.add(request);
+        areAwaited.add(isAwaited);
         awaitingLeader.add(onReply);
     }
 }

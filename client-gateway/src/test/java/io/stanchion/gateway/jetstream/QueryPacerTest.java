@@ -15,6 +15,7 @@ import io.stanchion.proto.jetstream.QueryReply;
 import io.stanchion.proto.jetstream.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,8 @@ class QueryPacerTest {
     private static final String DIRECT_GET = "$JS.API.DIRECT.GET.S";
     private static final int WINDOW_BYTES = 1_000;
     private static final long DEADLINE_NANOS = 10;
+    private static final LeaderReply UNAVAILABLE =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
 
     private final JetStreamFixture js = new JetStreamFixture();
     private final Leaf far = new Leaf("far");
@@ -124,11 +127,21 @@ class QueryPacerTest {
     }
 
     @Test
-    void shouldRefuseTheRestOfABurstWhenItsClientsHaveTimedOut() {
+    void shouldAnswerAllOfABurstBehindASlowLeader() {
         sendBurst();
-        js.routerNanos += 5_000_000_000L;
-
+        js.routerNanos += 60_000_000_000L;
         answerCalls();
+
+        assertThat(js.answers).hasSize(600).noneMatch(answer -> answer.contains("error"));
+    }
+
+    @Test
+    void shouldRefuseTheRestOfABurstWithoutALeader() {
+        sendBurst();
+        js.routerNanos += 4_000_000_000L;
+        while (!js.awaitingLeader.isEmpty()) {
+            js.replied(UNAVAILABLE.toBuilder());
+        }
 
         assertThat(js.calls).hasSize(512);
         assertThat(js.answers).hasSize(600);
@@ -207,15 +220,56 @@ class QueryPacerTest {
             assertThat(gets).isLessThan(QueryPacer.OFFLOADED_BYTES_MAX / QueryPacer.OVERHEAD_BYTES);
             hanging.addAll(getOffloaded(DIRECT_GET, 1));
         }
+        js.routerNanos += 4_000_000_000L;
+        hanging.forEach(call -> call.accept(UNAVAILABLE));
 
         while (!js.timers.isEmpty()) {
             far.windows.of("A").plain().release(far.windows.bytes());
             poll();
         }
         assertThat(far.received).isEqualTo(gets);
-
-        hanging.forEach(call -> call.accept(LeaderReply.getDefaultInstance()));
-        assertThat(far.received).as("after late replies").isEqualTo(gets);
+        assertThat(js.calls).hasSize(gets + hanging.size());
         assertThat(getOffloaded(DIRECT_GET, 1)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"far", JetStreamFixture.INBOX})
+    void shouldSendAQueryAboutAnotherStreamAheadOfSlowOnes(String inbox) {
+        for (int i = 0; i < 600; i++) {
+            js.send(JetStreamFixture.ROOT, "$JS.API.CONSUMER.INFO.S.C", inbox, "", "");
+        }
+
+        js.send(JetStreamFixture.ROOT, "$JS.API.STREAM.INFO.T", inbox, "", "");
+
+        assertThat(js.calls).extracting(call -> call.getRead().getStream()).endsWith("T");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100})
+    void shouldAnswerTheRetriesOfASearchWithOneLaterQuery(int retries) {
+        for (String subject : List.of(DIRECT_GET, "$JS.API.STREAM.MSG.GET.S")) {
+            for (int i = 0; i < retries; i++) {
+                js.ask(subject, "{'last_by_subj':'s.*.x'}");
+            }
+        }
+        assertThat(js.calls).hasSize(2 * SharedSearches.SENT_MAX);
+
+        answerCalls();
+
+        assertThat(js.calls).hasSize(2 * (SharedSearches.SENT_MAX + 1));
+        assertThat(js.answers).hasSize(2 * retries);
+        assertThat(js.resources.takenBytes()).isZero();
+        assertThat(js.service.hasAnsweredAll()).isTrue();
+    }
+
+    @Test
+    void shouldAwaitAQueryWhileItsInboxHasASubscriberOrItsClientMayReconnect() {
+        List.of("far", JetStreamFixture.INBOX, "gone")
+                .forEach(inbox -> js.send(JetStreamFixture.ROOT, DIRECT_GET, inbox, "", "{'seq':1}"));
+        assertThat(js.areAwaited).allMatch(BooleanSupplier::getAsBoolean);
+
+        js.routerNanos += 2_000_000_000L;
+
+        assertThat(js.areAwaited).map(BooleanSupplier::getAsBoolean).containsExactly(true, true, false);
     }
 }

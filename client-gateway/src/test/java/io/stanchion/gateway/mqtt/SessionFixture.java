@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** One connection to a stored session that subscribes to "a". The test answers for the log and the leader, and all runs on its thread. */
@@ -310,7 +311,7 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     }
 
     @Override
-    public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
+    public void call(LeaderRequest request, BooleanSupplier isAwaited, Consumer<LeaderReply> onReply) {
         QueryReply.Builder read = QueryReply.newBuilder();
         if (!request.toString().contains(StoredSession.keyOf("device", user))) { // the user has no separate session
             read.setMessage(messageOf(stored.toByteString()));

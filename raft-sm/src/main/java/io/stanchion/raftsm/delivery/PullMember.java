@@ -87,6 +87,10 @@ public final class PullMember extends Member {
         return consumer.channel().first;
     }
 
+    public long lastStored() {
+        return consumer.channel().last;
+    }
+
     public PendingMessages pending() {
         return pending;
     }

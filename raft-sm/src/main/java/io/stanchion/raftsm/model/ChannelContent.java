@@ -7,8 +7,9 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.ChannelMessageStats;
 import io.stanchion.raftsm.model.row.IndexStore;
 import io.stanchion.raftsm.model.row.StreamRowCache;
-import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /**
  * The messages of a channel of NATS Streaming at one moment. They have one subject and few holes, so they need no index. Any thread may use
@@ -90,9 +91,9 @@ final class ChannelContent extends StreamContent {
     }
 
     @Override
-    public List<Long> lastPerSubjectUpTo(SubjectFilter filter, long to, int max, WorkBudget work) {
+    public Map<Long, ByteString> lastPerSubjectUpTo(SubjectFilter filter, long to, int max, WorkBudget work) {
         long sequence = lastUpTo(filter, to, work);
-        return sequence == 0 ? List.of() : List.of(sequence);
+        return sequence == 0 ? Map.of() : Map.of(sequence, subject);
     }
 
     @Override
@@ -101,5 +102,10 @@ final class ChannelContent extends StreamContent {
         if (messages > 0 && filter.matches(subject)) {
             boolean unused = visitor.test(subject, messages);
         }
+    }
+
+    @Override
+    public void forEachSubjectSince(long from, WorkBudget work, Consumer<ByteString> visitor) {
+        visitor.accept(subject);
     }
 }

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -295,14 +297,14 @@ public sealed class StreamContent permits ChannelContent {
         new LastPerSubject(this, simplify(filter), work).select(selection);
     }
 
-    /** The last messages up to a sequence of the subjects that match, in any order. It ends with more than {@code max}. The work must not run out. */
-    public List<Long> lastPerSubjectUpTo(SubjectFilter filter, long to, int max, WorkBudget work) {
-        List<Long> found = new ArrayList<>();
+    /** The last messages up to a sequence of the subjects that match, with their subjects. It ends with more than {@code max}. The work must not run out. */
+    public Map<Long, ByteString> lastPerSubjectUpTo(SubjectFilter filter, long to, int max, WorkBudget work) {
+        Map<Long, ByteString> found = new TreeMap<>();
         new SubjectScan(this, filter).visitWhile(IndexKey.startOf(space.id()), work, subject -> {
             long sequence =
                     subject.last <= to ? subject.last : lastUpTo(SubjectFilter.literal(subject.subject), to, work);
             if (sequence != 0) {
-                found.add(sequence);
+                found.put(sequence, subject.subject);
             }
             return found.size() <= max;
         });
@@ -355,6 +357,14 @@ public sealed class StreamContent permits ChannelContent {
     @Nullable
     SubjectRow subject(ByteString subject) {
         return index.get(space, SubjectRow.key(index, space, subject), SubjectRow::new);
+    }
+
+    /** Passes on the subjects of the messages from this sequence on, perhaps repeatedly, and perhaps some earlier ones. */
+    public void forEachSubjectSince(long from, WorkBudget work, Consumer<ByteString> visitor) {
+        for (RunManifest run = runFrom(from); run != null; run = runAfter(run.last())) {
+            work.checkInterrupted();
+            run.messages().forEachSubject(visitor);
+        }
     }
 
     /** A run that must exist. */

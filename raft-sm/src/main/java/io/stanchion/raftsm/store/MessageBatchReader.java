@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.store;
 
+import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.BatchQuery;
@@ -15,6 +16,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** Reads one page of a direct get of several messages. It searches a read view, and may wait for the disk. Used by one thread, for one query. */
@@ -31,6 +34,9 @@ final class MessageBatchReader {
     /** After this time, a page of {@code multi_last} waits for no further object. */
     private static final long FETCH_NANOS_MAX = 1_000_000_000L;
 
+    /** If a whole page is removed during each of these counts, the last count stands. */
+    private static final int COUNTS_MAX = 2;
+
     private final long begunNanos = System.nanoTime();
     private final StreamReader reader;
     private final long id;
@@ -38,6 +44,12 @@ final class MessageBatchReader {
     private final SubjectFilter filter;
     private final WorkBudget work;
     private final boolean isMultiLast;
+
+    // What the previous search has found. A repetition must be short, or apply could outdate each one.
+    private Set<ByteString> subjects = Set.of();
+    private long searchedUntil;
+    private long count;
+    private int counts;
 
     /** @param sequences ascending. With {@code multi_last}, also those before the start */
     private record Selection(List<Long> sequences, long count, long upTo) {}
@@ -91,19 +103,47 @@ final class MessageBatchReader {
     private Selection select(StreamContent content, long from, long upTo) {
         List<Long> found = new ArrayList<>();
         if (isMultiLast) {
-            found.addAll(content.lastPerSubjectUpTo(filter, upTo, SUBJECTS_MAX, work));
+            found.addAll(lastPerSubject(content, upTo).keySet());
             Collections.sort(found);
             return new Selection(
                     found, found.stream().filter(sequence -> sequence >= from).count(), upTo);
         }
         int wanted = (int) Math.min(query.getMaxMessages(), PAGE_MESSAGES_MAX);
-        SequenceRanges ranges =
-                content.matches(filter, from, upTo, wanted, work).ranges();
+        SequenceRanges ranges = content.matches(filter, Math.max(from, searchedUntil), upTo, wanted, work)
+                .ranges();
         for (int i = 0; i < ranges.ranges(); i++) {
             LongStream.rangeClosed(ranges.first(i), ranges.last(i)).forEach(found::add);
         }
-        return new Selection(
-                found, query.getStreamId() == 0 && !found.isEmpty() ? content.count(filter, from, work) : 0, upTo);
+        if (found.isEmpty()) {
+            return new Selection(found, 0, upTo);
+        }
+        searchedUntil = found.get(0);
+        if (query.getStreamId() == 0) {
+            count = counts++ < COUNTS_MAX ? content.count(filter, from, work) : Math.max(count, found.size());
+        }
+        return new Selection(found, count, upTo);
+    }
+
+    private Map<Long, ByteString> lastPerSubject(StreamContent content, long upTo) {
+        Map<Long, ByteString> found = new HashMap<>();
+        if (searchedUntil == 0) {
+            found.putAll(content.lastPerSubjectUpTo(filter, upTo, SUBJECTS_MAX, work));
+        } else {
+            Consumer<ByteString> select = subject -> {
+                if (found.size() <= SUBJECTS_MAX && filter.matches(subject)) {
+                    found.putAll(content.lastPerSubjectUpTo(SubjectFilter.literal(subject), upTo, 1, work));
+                }
+            };
+            subjects.forEach(select);
+            content.forEachSubjectSince(searchedUntil + 1, work, subject -> {
+                if (!subjects.contains(subject)) {
+                    select.accept(subject);
+                }
+            });
+        }
+        subjects = Set.copyOf(found.values());
+        searchedUntil = content.last();
+        return found;
     }
 
     /** Returns false if the search must be repeated. Only {@code multi_last} needs all of its selection. */

@@ -302,12 +302,12 @@ public final class StreamReader {
     // Messages. The results are null if there is no such message, or no such stream.
 
     public @Nullable StoredMessage message(long id, long sequence) {
-        return find(id, (content, work) -> content.contains(sequence) ? sequence : 0);
+        return find(id, (content, removed, work) -> content.contains(sequence) ? sequence : 0);
     }
 
     /** The last message that matches. */
     public @Nullable StoredMessage last(long id, SubjectFilter filter) {
-        return find(id, (content, work) -> content.lastOf(filter, work));
+        return find(id, (content, removed, work) -> content.lastOf(filter, work));
     }
 
     /**
@@ -340,8 +340,9 @@ public final class StreamReader {
 
     /** The first message from this sequence on that matches. */
     public @Nullable StoredMessage next(long id, SubjectFilter filter, long from) {
-        return find(id, (content, work) -> {
-            FilterMatches found = content.matches(filter, from < 0 ? Long.MAX_VALUE : from, content.last(), 1, work);
+        return find(id, (content, removed, work) -> {
+            FilterMatches found = content.matches(
+                    filter, from < 0 ? Long.MAX_VALUE : Math.max(from, removed), content.last(), 1, work);
             if (found.ranges().ranges() > 0) {
                 return found.ranges().first(0);
             }
@@ -403,16 +404,18 @@ public final class StreamReader {
     /** Gives the sequence of a stored message, 0, or {@link WorkBudget#UNFINISHED}. */
     @FunctionalInterface
     private interface Search {
-        long in(StreamContent content, WorkBudget work);
+        /** @param removed the previous result, or 0. A forward search continues there, or apply could outdate each repetition */
+        long in(StreamContent content, long removed, WorkBudget work);
     }
 
     /** Apply may remove the message before its payload is read. Then the search is repeated, and must have another result. */
     private @Nullable StoredMessage find(long id, Search search) {
         long missing = 0;
         while (true) {
-            Long sequence = read(id, content -> search.in(content, WorkBudget.step()));
+            long removed = missing;
+            Long sequence = read(id, content -> search.in(content, removed, WorkBudget.step()));
             if (sequence != null && sequence == WorkBudget.UNFINISHED) {
-                sequence = readSnapshot(id, content -> search.in(content, WorkBudget.until(isInterrupted)));
+                sequence = readSnapshot(id, content -> search.in(content, removed, WorkBudget.until(isInterrupted)));
             }
             if (sequence == null || sequence == 0) {
                 return null;

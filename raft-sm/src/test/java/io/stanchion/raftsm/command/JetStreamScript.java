@@ -296,6 +296,7 @@ final class JetStreamScript implements JetStreamSink {
                         .setStream(stream)
                         .setConsumerInfo(ConsumerQuery.newBuilder().setName(consumer))
                         .build(),
+                () -> true,
                 replies::add);
         runUntilIdle();
         if (replies.get(0).hasError()) {
@@ -342,6 +343,11 @@ final class JetStreamScript implements JetStreamSink {
     @Override
     public void cancel(long member) {
         timers.remove(member);
+    }
+
+    @Override
+    public void cancelScan(long member) {
+        throw new AssertionError("all queries of a script are awaited");
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,8 @@ import io.stanchion.proto.LargeMessageUpload;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.CommandProto;
+import io.stanchion.proto.jetstream.BatchQuery;
+import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.stream.PublishConditions;
 import io.stanchion.proto.stream.PurgeProto;
@@ -60,6 +63,37 @@ class StreamStorageTest extends BucketFixture {
             assertThat(replica.reader().message(replica.id(), 2))
                     .extracting(found -> found.getData().size())
                     .isEqualTo(300);
+        }
+    }
+
+    @Test
+    void shouldFinishLongSearchesForAKeyThatIsOverwrittenDuringEach() throws IOException {
+        try (StoredReplica replica = openBucket(NOTHING_IN_MEMORY)) {
+            put(replica, IntStream.of(7), 10);
+            for (int i = 10; i < 3_000; i += 10) {
+                put(replica, IntStream.range(i, i + 10), 10);
+            }
+            AtomicInteger rows = new AtomicInteger();
+            StreamReader reader = replica.reader().until(() -> {
+                if (rows.incrementAndGet() % 200 == 0) {
+                    put(replica, IntStream.of(7), 10);
+                    assertThatCode(replica::flush).doesNotThrowAnyException();
+                }
+                return rows.get() > 10_000;
+            });
+            MessageQuery multiLast = MessageQuery.newBuilder()
+                    .setBatch(BatchQuery.newBuilder()
+                            .addMultiLast("*.*.key7")
+                            .setMaxMessages(9)
+                            .setMaxBytes(999))
+                    .build();
+
+            assertThat(reader.last(replica.id(), SubjectFilter.of("*.*.key7")))
+                    .isEqualTo(replica.reader().last(replica.id(), SubjectFilter.of("s.bucket.key7")));
+            assertThat(reader.next(replica.id(), SubjectFilter.of("*.*.key7"), 1))
+                    .isEqualTo(replica.reader().last(replica.id(), SubjectFilter.of("s.bucket.key7")));
+            assertThat(reader.batch(replica.id(), multiLast, 0).getBatch().getMessagesList())
+                    .containsExactly(replica.reader().last(replica.id(), SubjectFilter.of("s.bucket.key7")));
         }
     }
 
@@ -216,7 +250,9 @@ class StreamStorageTest extends BucketFixture {
 
             assertThat(replica.reader()
                             .<List<Long>>readSnapshot(
-                                    replica.id(), content -> content.lastPerSubjectUpTo(filter, 300, 1, work)))
+                                    replica.id(),
+                                    content -> List.copyOf(content.lastPerSubjectUpTo(filter, 300, 1, work)
+                                            .keySet())))
                     .isEmpty();
             assertThatThrownBy(() ->
                             replica.reader().readSnapshot(replica.id(), content -> content.count(filter, 2, work)))

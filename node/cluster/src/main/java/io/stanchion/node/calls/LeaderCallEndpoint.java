@@ -1,7 +1,6 @@
 package io.stanchion.node.calls;
 
 import io.stanchion.proto.jetstream.LeaderFrame;
-import java.util.List;
 
 /** Both ends of the calls on one node. While the node leads, they call each other without the mesh. Thread-safe. */
 public final class LeaderCallEndpoint {
@@ -16,7 +15,7 @@ public final class LeaderCallEndpoint {
     public LeaderCallEndpoint(LeaderCallContext context, StanAckReceiver stan, long bytesMax, long firstNumber) {
         this.context = context;
         this.forwarder = new LeaderCallForwarder(context, this::onOwnFrame, bytesMax, firstNumber);
-        this.server = new LeaderCallServer(context, stan, reply -> forwarder.onReplies(List.of(reply)));
+        this.server = new LeaderCallServer(context, stan, forwarder);
     }
 
     private void onOwnFrame(LeaderFrame frame) {
@@ -26,6 +25,9 @@ public final class LeaderCallEndpoint {
     /** A frame of a peer. */
     public void onFrame(String nodeId, LeaderFrame frame) {
         forwarder.onReplies(frame.getRepliesList());
+        if (frame.getInProgressCount() > 0) {
+            forwarder.onInProgress(frame.getInProgressList());
+        }
         server.onFrame(nodeId, frame);
     }
 

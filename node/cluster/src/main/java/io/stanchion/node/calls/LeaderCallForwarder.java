@@ -17,11 +17,13 @@ import io.stanchion.proto.jetstream.StanAcks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,14 +32,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * The gateway's end of the calls to the leader. The requests of one event loop iteration travel in one frame. Each is kept until it is
  * answered, so that it can be sent again when the leader, its term or the connection to it changes. Thread-safe.
+ *
+ * <p>A slow query is kept alive: this end says that its caller still waits, and the leader answers that it still has the query.
  */
 public final class LeaderCallForwarder implements LeaderRpcClient {
     static final LeaderReply UNAVAILABLE =
             LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
 
-    private static final LeaderReply OVERLOADED =
+    static final LeaderReply OVERLOADED =
             LeaderReply.newBuilder().setFailure(LeaderReply.Failure.OVERLOADED).build();
+    private static final LeaderReply ABANDONED =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.ABANDONED).build();
+
     private static final long POLL_MILLIS = 50;
+
+    /** For asking the callers in one round. A client can make the lookup of its reply subject slow. */
+    private static final long CHECK_NANOS_MAX = 5_000_000;
+
+    private static final int KEEP_ALIVE_NUMBERS_MAX = 16_384;
+
     private static final int FRAME_BYTES_MAX = 256 << 10;
     private static final FairShare USER_SHARE = new FairShare(1);
     private static final FairShare ACCOUNT_SHARE = new FairShare(2);
@@ -53,6 +66,7 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     private final MemoryLedger taken = new MemoryLedger();
     private final LeaderLocator locator;
     private long nextNumber;
+    private long keptAliveNanos;
     private @Nullable Destination destination;
 
     /** Requests that the destination has refused. They are sent again before all that wait. */
@@ -76,11 +90,12 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
         this.ownServer = ownServer;
         this.bytesMax = bytesMax;
         this.nextNumber = firstNumber;
+        this.keptAliveNanos = context.nanos();
     }
 
     @Override
-    public void call(LeaderRequest request, Consumer<LeaderReply> onReply) {
-        PendingCall call = new PendingCall(request, onReply, context.nanos());
+    public void call(LeaderRequest request, BooleanSupplier isAwaited, Consumer<LeaderReply> onReply) {
+        PendingCall call = new PendingCall(request, isAwaited, onReply, context.nanos());
         LeaderReply refusal = tryAdd(call);
         if (refusal != null) {
             call.complete(refusal);
@@ -112,7 +127,7 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     /** Queues a call for the next {@link #flush}, and runs no callback. The call never fails or expires, so the caller must limit its calls. */
     public synchronized void enqueue(StanAcks acks, Runnable onCommitted) {
         LeaderRequest request = LeaderRequest.newBuilder().setStanAcks(acks).build();
-        add(new PendingCall(request, reply -> onCommitted.run(), context.nanos()));
+        add(new PendingCall(request, () -> true, reply -> onCommitted.run(), context.nanos()));
     }
 
     private void add(PendingCall call) {
@@ -295,7 +310,52 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
         }
     }
 
+    /** The leader's answer to {@link #keepAlive}. */
+    synchronized void onInProgress(List<Long> numbers) {
+        long now = context.nanos();
+        numbers.stream().map(sent::get).filter(Objects::nonNull).forEach(call -> call.onInProgress(now));
+    }
+
+    private void keepAlive() {
+        record Slow(long number, PendingCall call, boolean isInProgress) {}
+        List<Slow> slow = new ArrayList<>(0);
+        long now = context.nanos();
+        String leader;
+        synchronized (this) {
+            if (destination == null || now - keptAliveNanos < PendingCall.KEEP_ALIVE_NANOS) {
+                return;
+            }
+            keptAliveNanos = now;
+            leader = destination.nodeId();
+            sent.forEach((number, call) -> {
+                if (call.needsKeepAlive(now)) {
+                    slow.add(new Slow(number, call, call.isInProgress()));
+                }
+            });
+        }
+        Collections.shuffle(slow); // the time may not suffice to ask all callers
+        long start = context.nanos();
+        for (int from = 0; from < slow.size(); from += KEEP_ALIVE_NUMBERS_MAX) {
+            LeaderFrame.Builder frame = LeaderFrame.newBuilder();
+            for (Slow each : slow.subList(from, Math.min(slow.size(), from + KEEP_ALIVE_NUMBERS_MAX))) {
+                if (each.isInProgress && context.nanos() - start < CHECK_NANOS_MAX && !each.call.isAwaited()) {
+                    frame.addAbandoned(each.number);
+                } else {
+                    frame.addAwaited(each.number);
+                }
+            }
+            send(new Outgoing(leader, frame.build()));
+            onReplies(frame.getAbandonedList().stream()
+                    .map(number -> NumberedReply.newBuilder()
+                            .setNumber(number)
+                            .setReply(ABANDONED)
+                            .build())
+                    .toList());
+        }
+    }
+
     private void poll() {
+        keepAlive();
         List<Runnable> finished = new ArrayList<>(0);
         synchronized (this) {
             long now = context.nanos();

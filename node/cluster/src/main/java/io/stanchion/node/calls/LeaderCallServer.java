@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderCallServer implements AutoCloseable {
     private final LeaderCallContext context;
     private final StanAckReceiver stan;
+    private final LeaderCallForwarder ownGateway;
+    private final OpenQueries open;
     private final LeaderQueryScheduler reads;
     private final FollowerApplyBarriers barriers;
     private final Map<String, ReceivedCall.Replies> repliesByGateway = new ConcurrentHashMap<>();
@@ -34,14 +36,19 @@ public final class LeaderCallServer implements AutoCloseable {
     private volatile @Nullable ReadIndexProbes probes;
 
     /** @param ownGateway receives the replies to this node's requests */
-    LeaderCallServer(LeaderCallContext context, StanAckReceiver stan, Consumer<NumberedReply> ownGateway) {
+    LeaderCallServer(LeaderCallContext context, StanAckReceiver stan, LeaderCallForwarder ownGateway) {
         this.context = context;
         this.stan = stan;
+        this.ownGateway = ownGateway;
+        this.open = new OpenQueries(context);
         this.reads = new LeaderQueryScheduler(context, this::tryReadCached, this::read);
         this.barriers = new FollowerApplyBarriers(context);
         repliesByGateway.put(
                 context.nodeId(),
-                new ReceivedCall.Replies((request, reply) -> ownGateway.accept(reply), account -> true));
+                new ReceivedCall.Replies(
+                        closing(context.nodeId(), (request, reply) -> ownGateway.onReplies(List.of(reply))),
+                        account -> true,
+                        () -> true));
     }
 
     /** Call this before {@link #onLeaderReady}. */
@@ -59,6 +66,7 @@ public final class LeaderCallServer implements AutoCloseable {
 
     public void onNotLeader() {
         probes = null;
+        open.clear();
     }
 
     /** A frame of a peer, or of this node's own gateway. */
@@ -66,6 +74,8 @@ public final class LeaderCallServer implements AutoCloseable {
         ReadIndexProbes leading = probes;
         if (frame.getRequestsCount() > 0) {
             onRequests(nodeId, frame, leading);
+        } else if (frame.getAwaitedCount() + frame.getAbandonedCount() > 0 && leading != null) {
+            onKeepAlive(nodeId, frame);
         } else if (frame.getIndexApplied() != 0) {
             barriers.onApplied(nodeId, frame.getIndexApplied());
         } else if (frame.getProbeAnswered() != 0 && leading != null) {
@@ -96,7 +106,43 @@ public final class LeaderCallServer implements AutoCloseable {
 
     private ReceivedCall.Replies newReplies(String gateway) {
         ReplyOutbox outbox = new ReplyOutbox(context, gateway);
-        return new ReceivedCall.Replies(outbox::add, outbox::hasRoom);
+        return new ReceivedCall.Replies(closing(gateway, outbox::add), outbox::hasRoom, outbox::isDrained);
+    }
+
+    /** A reply closes its query. */
+    private BiConsumer<LeaderRequest, NumberedReply> closing(
+            String gateway, BiConsumer<LeaderRequest, NumberedReply> path) {
+        return (request, reply) -> {
+            path.accept(request, reply);
+            if (request.hasRead()) {
+                open.remove(new OpenQueries.Key(gateway, reply.getNumber()));
+            }
+        };
+    }
+
+    private void onKeepAlive(String gateway, LeaderFrame frame) {
+        frame.getAbandonedList().forEach(number -> open.remove(new OpenQueries.Key(gateway, number)));
+        // The reply to a query that is no longer open may wait behind other replies.
+        boolean hasBacklog = !repliesByGateway
+                .computeIfAbsent(gateway, this::newReplies)
+                .isDrained()
+                .getAsBoolean();
+        List<Long> inProgress = new ArrayList<>();
+        for (long number : frame.getAwaitedList()) {
+            if (open.tryRenew(new OpenQueries.Key(gateway, number)) || hasBacklog) {
+                inProgress.add(number);
+            }
+        }
+        if (gateway.equals(context.nodeId())) {
+            ownGateway.onInProgress(inProgress);
+        } else if (!inProgress.isEmpty()) {
+            context.mesh()
+                    .send(
+                            gateway,
+                            LeaderFrame.newBuilder()
+                                    .addAllInProgress(inProgress)
+                                    .build());
+        }
     }
 
     private void onStanAcks(ReceivedCall call) {
@@ -129,10 +175,20 @@ public final class LeaderCallServer implements AutoCloseable {
     }
 
     private void onConfirmed(ReceivedCall call) {
-        if (!jetStream()
-                .onQuery(call.request().getAccount(), call.request().getRead(), call::reply, () -> reads.add(call))) {
-            call.refuse();
-        }
+        OpenQueries.Key key = call.key();
+        BooleanSupplier isAwaited = () -> open.contains(key);
+        LeaderRequest request = call.request();
+        open.add(key, () -> {
+            if (!jetStream()
+                    .onQuery(
+                            request.getAccount(),
+                            request.getRead(),
+                            isAwaited,
+                            call::reply,
+                            () -> reads.add(call, isAwaited))) {
+                call.refuse();
+            }
+        });
     }
 
     private boolean tryReadCached(ReceivedCall call) {

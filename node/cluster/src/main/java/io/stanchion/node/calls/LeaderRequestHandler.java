@@ -20,10 +20,12 @@ public interface LeaderRequestHandler {
     /**
      * Begins a query, after leadership has been confirmed. Does not block. Returns false if this node does not lead.
      *
+     * @param isAwaited thread-safe. Once it is false, the query needs no reply
      * @param onReply for a query that is answered from memory
      * @param readLater otherwise; it causes a call of {@link #readIfCached} or {@link #read}
      */
-    boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater);
+    boolean onQuery(
+            String account, Query query, BooleanSupplier isAwaited, Consumer<QueryReply> onReply, Runnable readLater);
 
     /** As {@link #read}, but it does not block, and takes only microseconds. Returns null if the query cannot be answered that way. */
     @Nullable

@@ -6,13 +6,16 @@ import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A request of this node's gateway that is not answered yet. Guarded by the lock of its {@link LeaderCallForwarder}. */
 final class PendingCall {
-    /** Clients usually wait five seconds, and should learn why they get no result. */
+    /** Without a sign from a leader. Clients usually wait five seconds, and should learn why they get no result. */
     static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** As long as a write waits for a leader. A lost ack causes a redelivery. */
     private static final long ACKS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(25);
@@ -28,12 +31,18 @@ final class PendingCall {
 
     private final LeaderRequest request;
     private final Consumer<LeaderReply> onReply;
-    private final long sinceNanos;
+    private final BooleanSupplier isAwaited;
+
+    /** When the call was made, or a leader has last confirmed that it works on the query. */
+    private long sinceNanos;
+
+    private boolean isInProgress;
 
     /** The parts of a large reply that have arrived. */
     private ByteString parts = ByteString.EMPTY;
 
-    PendingCall(LeaderRequest request, Consumer<LeaderReply> onReply, long sinceNanos) {
+    PendingCall(LeaderRequest request, BooleanSupplier isAwaited, Consumer<LeaderReply> onReply, long sinceNanos) {
+        this.isAwaited = isAwaited;
         this.request = request;
         this.onReply = onReply;
         this.sinceNanos = sinceNanos;
@@ -57,6 +66,24 @@ final class PendingCall {
 
     boolean isPull() {
         return request.getConsumer().hasPull();
+    }
+
+    boolean needsKeepAlive(long nowNanos) {
+        return request.hasRead() && (isInProgress || nowNanos - sinceNanos >= KEEP_ALIVE_NANOS);
+    }
+
+    void onInProgress(long nowNanos) {
+        sinceNanos = nowNanos;
+        isInProgress = true;
+    }
+
+    boolean isInProgress() {
+        return isInProgress;
+    }
+
+    /** Called without the lock. */
+    boolean isAwaited() {
+        return isAwaited.getAsBoolean();
     }
 
     /** The request as it is sent now. */

@@ -5,6 +5,7 @@ import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -19,8 +20,14 @@ record ReceivedCall(String gateway, long number, LeaderRequest request, long sin
      * Thread-safe; no call blocks.
      *
      * @param hasRoom for more replies to an account
+     * @param isDrained whether no reply waits for the gateway
      */
-    record Replies(BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom) {}
+    record Replies(
+            BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom, BooleanSupplier isDrained) {}
+
+    OpenQueries.Key key() {
+        return new OpenQueries.Key(gateway, number);
+    }
 
     boolean hasRoomForReply() {
         return replies.hasRoom.test(request.getAccount());

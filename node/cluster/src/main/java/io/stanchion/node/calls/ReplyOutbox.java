@@ -83,6 +83,10 @@ final class ReplyOutbox {
         return context.isWritable(gateway);
     }
 
+    synchronized boolean isDrained() {
+        return replies.isEmpty();
+    }
+
     void add(LeaderRequest request, NumberedReply reply) {
         long backlog = backlogBytesFor(request.getAccount());
         // The gateway limits its pulls and streaming acks, and waits for their replies without a timeout.

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deliveries implements DeliverySink, MemberTimers.Listener, SubscriberReconnectMonitor.Listener {
     /** Gateways give up on a request before these times, and then accept further ones. So older requests are dropped, which bounds the queue. */
-    private static final long QUERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long RECALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final long ACKS_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
@@ -242,10 +242,15 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
 
     /** Runs a request for JetStream consumers once the term has begun. The requests of an account keep their order. */
     private void whenBegun(String account, long waitNanosMax, Consumer<JetStreamConsumers> request) {
-        assert owner.isCurrent();
         long since = clocks.monotonicNanos();
+        onQuery(account, () -> clocks.monotonicNanos() - since <= waitNanosMax, request);
+    }
+
+    /** Runs a request in its turn, unless nobody awaits it by then. */
+    void onQuery(String account, BooleanSupplier isAwaited, Consumer<JetStreamConsumers> request) {
+        assert owner.isCurrent();
         Runnable task = () -> {
-            if (clocks.monotonicNanos() - since <= waitNanosMax) {
+            if (isAwaited.getAsBoolean()) {
                 try {
                     withJetStream(request);
                 } catch (RuntimeException e) {
@@ -260,14 +265,11 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         }
     }
 
-    void onQuery(String account, Consumer<JetStreamConsumers> query) {
-        whenBegun(account, QUERY_NANOS_MAX, query);
-    }
-
     /** The buffers of earlier leaders deliver nothing once this term has begun. */
     void afterRecalls(String account, String stream, Runnable task) {
-        onQuery(
+        whenBegun(
                 account,
+                RECALL_NANOS_MAX,
                 consumers -> Objects.requireNonNull(jetStream).recalls().await(account, stream, task));
     }
 

@@ -203,10 +203,18 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
     @Override
     public void scan(
             long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult) {
-        BudgetOwner owner = consumers.ownerOf(member);
-        if (owner != null) {
-            scans.add(owner, member, () -> newScan(onStarted.get(), onResult), onInterrupted);
+        if (ownerOf(member) != null) {
+            scans.add(flowOf(member), member, () -> newScan(onStarted.get(), onResult), onInterrupted);
         }
+    }
+
+    @Override
+    public void cancelScan(long member) {
+        scans.cancelScan(member);
+    }
+
+    private ConsumerScanScheduler.Flow flowOf(long member) {
+        return new ConsumerScanScheduler.Flow(Objects.requireNonNull(ownerOf(member)), consumers.channelOf(member));
     }
 
     private ConsumerScanScheduler.Scan newScan(ScanRequest request, Consumer<ScanResult> onResult) {
@@ -219,7 +227,7 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
 
     @Override
     public void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult) {
-        scans.addForKeys(Objects.requireNonNull(ownerOf(member)), member, () -> {
+        scans.addForKeys(flowOf(member), member, () -> {
             KeyScan request = onStarted.get();
             return work -> {
                 Map<Long, String> keys = context.streams()

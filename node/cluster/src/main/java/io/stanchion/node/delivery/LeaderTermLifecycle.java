@@ -1,6 +1,7 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.limit.IsolatedFaults.Unit;
+import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.command.JetStreamSettings;
 import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
@@ -178,15 +179,24 @@ public final class LeaderTermLifecycle implements AutoCloseable {
     }
 
     /** Like {@link #onConsumerRequest}, and in order with it, for a query about one consumer or a list of them. */
-    public boolean queryConsumers(String account, Query query, Consumer<QueryReply> onReply) {
-        return withDeliveries(
-                deliveries -> deliveries.onQuery(account, consumers -> consumers.query(account, query, onReply)));
+    public boolean queryConsumers(
+            String account, Query query, BooleanSupplier isAwaited, Consumer<QueryReply> onReply) {
+        return withDeliveries(deliveries -> deliveries.onQuery(account, isAwaited, consumers -> {
+            try {
+                consumers.query(account, query, isAwaited, onReply);
+            } catch (RuntimeException e) {
+                onReply.accept(QueryReply.newBuilder()
+                        .setError(JetStreamError.UNAVAILABLE.toProto())
+                        .build());
+                throw e;
+            }
+        }));
     }
 
     /** Like {@link #onConsumerRequest}, for a task that needs the earlier acks of its account applied, with the retention that follows from them. */
-    public boolean afterAcksCommitted(String account, Runnable task) {
-        return withDeliveries(
-                deliveries -> deliveries.onQuery(account, consumers -> deliveries.afterReport(account, task)));
+    public boolean afterAcksCommitted(String account, BooleanSupplier isAwaited, Runnable task) {
+        return withDeliveries(deliveries ->
+                deliveries.onQuery(account, isAwaited, consumers -> deliveries.afterReport(account, task)));
     }
 
     /** Like {@link #onConsumerRequest}, for a task that waits for the {@link PendingRecalls} of a stream. */

@@ -3,6 +3,7 @@ package io.stanchion.node.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.stanchion.fair.QueryBacklog;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.limit.Limit;
@@ -28,12 +29,15 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -57,13 +61,15 @@ class CallsTest {
 
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Deque<Runnable> inTransit = new ArrayDeque<>();
-    private final PriorityQueue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::millis));
+    private final Queue<Due> timers = new PriorityBlockingQueue<>(16, Comparator.comparingLong(Due::millis));
     private final List<LeaderReply> replies = new ArrayList<>();
     private final List<Long> committed = new ArrayList<>();
     private final Node a = new Node("a");
     private final Node b = new Node("b");
     private final Node c = new Node("c");
     private volatile long nowMillis;
+
+    private record Slow(BooleanSupplier isAwaited, Runnable answer) {}
 
     private record Due(long millis, Runnable task) {}
 
@@ -75,6 +81,7 @@ class CallsTest {
         final String id;
         final LeaderCallForwarder forwarder;
         final LeaderCallServer server;
+        final LeaderCallEndpoint endpoint;
         final LeaderCallContext context;
         final ProbeResponder answers;
         final List<ConsumerRequest> received = new ArrayList<>();
@@ -96,6 +103,8 @@ class CallsTest {
         long applied = 1;
         int announcedCommits;
         boolean isCutOff;
+        boolean isSlow;
+        final List<Slow> slow = new ArrayList<>();
         QueryReply content;
 
         Node(String id) {
@@ -116,7 +125,7 @@ class CallsTest {
                     manual,
                     () -> nowMillis * 1_000_000,
                     new LimitCounters());
-            LeaderCallEndpoint endpoint = new LeaderCallEndpoint(context, this::onStanAcks, 10_000, 1);
+            this.endpoint = new LeaderCallEndpoint(context, this::onStanAcks, 10_000, 1);
             this.server = endpoint.server();
             this.forwarder = endpoint.forwarder();
             server.serveJetStream(this);
@@ -140,8 +149,7 @@ class CallsTest {
             if (!isCutOff && !to.isCutOff) {
                 inTransit.add(() -> {
                     to.receivedReplies.addAll(frame.getRepliesList());
-                    to.forwarder.onReplies(frame.getRepliesList());
-                    to.server.onFrame(id, frame);
+                    to.endpoint.onFrame(id, frame);
                     to.answers.onFrame(id, frame);
                 });
             }
@@ -163,8 +171,17 @@ class CallsTest {
         }
 
         @Override
-        public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
-            onReply.accept(content);
+        public boolean onQuery(
+                String account,
+                Query query,
+                BooleanSupplier isAwaited,
+                Consumer<QueryReply> onReply,
+                Runnable readLater) {
+            if (isSlow) {
+                slow.add(new Slow(isAwaited, () -> onReply.accept(content)));
+            } else {
+                onReply.accept(content);
+            }
             return true;
         }
 
@@ -446,7 +463,7 @@ class CallsTest {
     @Test
     void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
         CountDownLatch answered = new CountDownLatch(1);
-        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
+        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true, () -> true);
         try (LeaderQueryScheduler reads =
                 new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted, fetching) -> {
                     if (call.number() > 0) {
@@ -456,8 +473,10 @@ class CallsTest {
                     answered.countDown();
                 })) {
             for (int i = 10; i >= 0; i--) {
-                reads.add(new ReceivedCall(
-                        "a", i, QUERY.toBuilder().setAccount("A" + i).build(), 0, path));
+                reads.add(
+                        new ReceivedCall(
+                                "a", i, QUERY.toBuilder().setAccount("A" + i).build(), 0, path),
+                        () -> true);
             }
 
             await().pollInterval(Duration.ofMillis(50)).until(() -> {
@@ -471,7 +490,7 @@ class CallsTest {
     void shouldReadFromTheCachesOnTheCallingThreadForHalfOfTheTime() {
         List<Long> atOnce = new ArrayList<>();
         List<Long> later = new CopyOnWriteArrayList<>();
-        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true);
+        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true, () -> true);
         Predicate<ReceivedCall> cached = call -> {
             pass(1);
             return atOnce.add(call.number());
@@ -479,10 +498,10 @@ class CallsTest {
         try (LeaderQueryScheduler reads = new LeaderQueryScheduler(
                 a.context, cached, (call, isInterrupted, fetching) -> later.add(call.number()))) {
             for (int i = 1; i <= 3; i++) {
-                reads.add(new ReceivedCall("a", i, QUERY, 0, path));
+                reads.add(new ReceivedCall("a", i, QUERY, 0, path), () -> true);
             }
             pass(2);
-            reads.add(new ReceivedCall("a", 4, QUERY, 0, path));
+            reads.add(new ReceivedCall("a", 4, QUERY, 0, path), () -> true);
 
             assertThat(atOnce).containsExactly(1L, 2L, 4L);
             await().untilAsserted(() -> assertThat(later).containsExactly(3L));
@@ -627,5 +646,95 @@ class CallsTest {
         b.awaitingRecalls.forEach(Runnable::run);
         pass(0);
         assertThat(answeredBy()).containsExactly("NONE");
+    }
+
+    @Test
+    void shouldWaitAsLongAsALiveLeaderWorksOnAQuery() {
+        a.isSlow = true;
+        a.call(QUERY);
+        b.call(QUERY);
+        pass(600_000);
+        assertThat(replies).isEmpty();
+        assertThat(a.slow).hasSize(2).allMatch(query -> query.isAwaited.getAsBoolean());
+
+        a.slow.forEach(query -> query.answer.run());
+        pass(2_000);
+
+        assertThat(answeredBy()).containsExactly("a", "a");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void shouldStopTheQueriesOfACallerThatHasGone() {
+        AtomicBoolean isAwaited = new AtomicBoolean(true);
+        a.isSlow = true;
+        List.of(a, b).forEach(node -> node.forwarder.call(QUERY, isAwaited::get, replies::add));
+        pass(10_000);
+
+        isAwaited.set(false);
+        pass(300);
+
+        assertThat(answeredBy()).containsExactly("ABANDONED", "ABANDONED");
+        assertThat(a.slow).hasSize(2).noneMatch(query -> query.isAwaited.getAsBoolean());
+    }
+
+    @Test
+    void shouldEndASlowQueryAtBothEndsWhenTheyLoseEachOther() {
+        a.isSlow = true;
+        b.call(QUERY);
+        pass(10_000);
+
+        b.isCutOff = true;
+        pass(5_000);
+
+        assertThat(answeredBy()).containsExactly("UNAVAILABLE");
+        assertThat(a.slow.get(0).isAwaited.getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void shouldSendASlowQueryToTheNextLeader() {
+        a.isSlow = true;
+        c.call(QUERY);
+        pass(10_000);
+
+        a.server.onNotLeader();
+        assertThat(a.slow.get(0).isAwaited.getAsBoolean()).isFalse();
+        pass(3_000);
+        electB();
+        pass(100);
+
+        assertThat(answeredBy()).containsExactly("b");
+    }
+
+    @Test
+    void shouldWaitForAReplyThatIsQueuedOnTheLeader() {
+        a.isWritable = false;
+        b.call(QUERY);
+        pass(10_000);
+
+        a.isWritable = true;
+        pass(100);
+
+        assertThat(answeredBy()).containsExactly("a");
+    }
+
+    @Test
+    void shouldRefuseOnlyTheOldestOfManyQueriesThatHaveWaitedForMinutes() {
+        AtomicBoolean hasRoom = new AtomicBoolean();
+        AtomicInteger refused = new AtomicInteger();
+        List<Long> answered = new CopyOnWriteArrayList<>();
+        var path = new ReceivedCall.Replies(
+                (request, reply) -> refused.incrementAndGet(), account -> hasRoom.get(), () -> true);
+        try (LeaderQueryScheduler reads = new LeaderQueryScheduler(
+                a.context, call -> false, (call, isInterrupted, fetching) -> answered.add(call.number()))) {
+            for (int i = 1; i <= 100; i++) {
+                reads.add(new ReceivedCall("a", i, QUERY, -QueryBacklog.WAIT_NANOS_MAX, path), () -> true);
+            }
+            hasRoom.set(true);
+            pass(10);
+
+            await().until(() -> answered.size() + refused.get() == 100);
+            assertThat(answered).hasSizeBetween(16, 17).contains(100L);
+        }
     }
 }

@@ -169,7 +169,8 @@ class ConsumerIsolationTest {
                 .deliveries()
                 .onQuery(
                         "A",
-                        consumers -> consumers.query("A", query.setStream("S").build(), replies::add));
+                        () -> true,
+                        consumers -> consumers.query("A", query.setStream("S").build(), () -> true, replies::add));
         commitUntil(() -> !replies.isEmpty());
         return replies.get(0);
     }

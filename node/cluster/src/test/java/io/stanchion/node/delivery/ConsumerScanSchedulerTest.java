@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConsumerScanSchedulerTest {
-    private static final long LONG = ConsumerScanScheduler.TURN_NANOS + 1;
+    private static final long LONG = ConsumerScanScheduler.SECOND_TURN_NANOS + 1;
 
     private long nowNanos;
     private final Deque<Runnable> running = new ArrayDeque<>();
@@ -23,13 +23,17 @@ class ConsumerScanSchedulerTest {
     private final List<Integer> interrupted = new ArrayList<>();
 
     private void add(String account, int member, long nanos) {
+        add(new ConsumerScanScheduler.Flow(new BudgetOwner(account, "user" + member, 0), 1), member, nanos);
+    }
+
+    private void add(ConsumerScanScheduler.Flow flow, int member, long nanos) {
         ConsumerScanScheduler.Scan scan = work -> {
             nowNanos += nanos;
             work.checkInterrupted();
             finished.add(member);
             return () -> {};
         };
-        scans.add(new BudgetOwner(account, "user" + member, 0), member, () -> scan, () -> interrupted.add(member));
+        scans.add(flow, member, () -> scan, () -> interrupted.add(member));
     }
 
     /** Runs the first turn of a long scan. */
@@ -73,9 +77,29 @@ class ConsumerScanSchedulerTest {
     }
 
     @Test
-    void shouldRunFourLongScansOfOneAccountAtATime() {
+    void shouldRunFourLongScansAndTwoSecondAttemptsOfOneAccountAtATime() {
         IntStream.range(0, 20).forEach(member -> addLong("A", member));
 
-        assertThat(running).hasSize(4);
+        assertThat(running).hasSize(4 + 2);
+    }
+
+    @Test
+    void shouldFinishAScanOfAnotherStreamThatExceedsItsTurnWhileItsUserHasAllLongSlots() {
+        BudgetOwner user = new BudgetOwner("A", "ann", 0);
+        for (int member = 0; member < 20; member++) {
+            add(new ConsumerScanScheduler.Flow(user, member == 0 ? 1 : 2), member, LONG);
+            running.removeLast().run();
+        }
+
+        add(new ConsumerScanScheduler.Flow(user, 3), 20, 2 * ConsumerScanScheduler.TURN_NANOS);
+        running.removeLast().run();
+        running.removeLast().run();
+        assertThat(finished).containsExactly(20);
+
+        while (!running.isEmpty()) {
+            running.remove().run();
+        }
+        assertThat(finished).hasSize(21).doesNotHaveDuplicates();
+        assertThat(interrupted).hasSizeLessThanOrEqualTo(2 * 21);
     }
 }

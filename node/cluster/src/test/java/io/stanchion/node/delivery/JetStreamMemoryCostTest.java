@@ -65,7 +65,7 @@ final class JetStreamMemoryCostTest {
             ACCOUNT,
             new AccountSubscriptions("", leader.router, new ClientMemoryQuota(0, () -> 0)),
             null,
-            (request, onReply) -> {},
+            (request, isAwaited, onReply) -> {},
             (bufferKey, acknowledged) -> null,
             (delayMillis, task) -> () -> {},
             JetStreamSettings::getDefaultInstance,
@@ -203,7 +203,9 @@ final class JetStreamMemoryCostTest {
                 .setConsumerInfo(ConsumerQuery.newBuilder().setName(config.getName()))
                 .build();
         List<QueryReply> replies = new ArrayList<>();
-        leader.term.deliveries().onQuery(ACCOUNT, consumers -> consumers.query(ACCOUNT, info, replies::add));
+        leader.term
+                .deliveries()
+                .onQuery(ACCOUNT, () -> true, consumers -> consumers.query(ACCOUNT, info, () -> true, replies::add));
         leader.runUntil(() -> !replies.isEmpty());
         assertThat(replies.get(0).getConsumers(0).getNumPending()).isEqualTo(100);
     }

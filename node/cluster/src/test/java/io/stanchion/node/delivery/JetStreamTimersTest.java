@@ -33,7 +33,7 @@ class JetStreamTimersTest {
                     account -> leader.router, store.streams(), (account, advisory) -> {}, resources.traffic()));
             createConsumer(store, 50 * MILLI);
             for (int i = 0; i < 1_000; i++) {
-                deliveries.onQuery("A", consumers -> {});
+                deliveries.onQuery("A", () -> true, consumers -> {});
             }
             ConsumerRequest ack = ConsumerRequest.newBuilder()
                     .setStream("S")

@@ -40,7 +40,7 @@ final class ConsumerLister {
     private boolean hasLeftOut;
 
     enum Mode {
-        /** The figures that a client would get. */
+        /** The figures that a client would get. A consumer that counts its messages for seconds shows an upper bound. */
         EXACT(5),
         /** See {@code ListQuery.passive}. */
         PASSIVE(2);
@@ -123,7 +123,10 @@ final class ConsumerLister {
             account.inFlight = Math.min(account.wanted.size(), Math.max(1, PAGES_IN_FLIGHT_MAX / unfinishedAccounts));
             for (int i = 0; i < account.inFlight; i++) {
                 Page page = account.wanted.remove();
-                leader.call(requestFor(page), reply -> answers.add(new Answer(account, page, reply)));
+                leader.call(
+                        requestFor(page),
+                        () -> deadlineNanos - System.nanoTime() > 0,
+                        reply -> answers.add(new Answer(account, page, reply)));
             }
         }
     }
@@ -135,7 +138,10 @@ final class ConsumerLister {
                 .setPassive(mode == Mode.PASSIVE);
         return LeaderRequest.newBuilder()
                 .setAccount(page.stream.account())
-                .setRead(Query.newBuilder().setStream(page.stream.name()).setConsumers(list))
+                .setRead(Query.newBuilder()
+                        .setStream(page.stream.name())
+                        .setConsumers(list)
+                        .setMayEstimate(true))
                 .build();
     }
 

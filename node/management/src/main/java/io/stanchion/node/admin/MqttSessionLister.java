@@ -109,7 +109,7 @@ final class MqttSessionLister {
                 .setRead(Query.newBuilder().setStream(stream.name()).setMessage(messages))
                 .build();
         BlockingQueue<LeaderReply> answer = new ArrayBlockingQueue<>(1);
-        inventory.view().leader().call(request, answer::add);
+        inventory.view().leader().call(request, () -> endNanos - System.nanoTime() > 0, answer::add);
         LeaderReply reply = answer.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         return reply == null || reply.getFailure() != LeaderReply.Failure.NONE
                 ? null

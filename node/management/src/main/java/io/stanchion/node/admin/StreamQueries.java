@@ -41,7 +41,8 @@ final class StreamQueries {
                 .setAccount(account.getAccount())
                 .setRead(Query.newBuilder().setStream(request.getStream()).setExportPart(request.getQuery()))
                 .build();
-        inventory.view().leader().call(read, answer::add);
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(EXPORT_SECONDS_MAX);
+        inventory.view().leader().call(read, () -> endNanos - System.nanoTime() > 0, answer::add);
         LeaderReply found = answer.poll(EXPORT_SECONDS_MAX, TimeUnit.SECONDS);
         if (found == null || found.getFailure() != LeaderReply.Failure.NONE) {
             throw new AdminException(Refused.UNAVAILABLE, AdminQueries.NO_LEADER);

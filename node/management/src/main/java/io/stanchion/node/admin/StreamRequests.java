@@ -210,7 +210,7 @@ final class StreamRequests {
     private LeaderReply askLeader(StoredStream stream, LeaderRequest.Builder request)
             throws AdminException, InterruptedException {
         CompletableFuture<LeaderReply> answer = new CompletableFuture<>();
-        view.leader().call(request.setAccount(stream.account()).build(), answer::complete);
+        view.leader().call(request.setAccount(stream.account()).build(), () -> !answer.isDone(), answer::complete);
         LeaderReply reply = await(answer);
         if (reply.getFailure() != LeaderReply.Failure.NONE) {
             throw new AdminException(Refused.UNAVAILABLE, NO_ANSWER);

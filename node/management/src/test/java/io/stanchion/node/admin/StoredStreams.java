@@ -185,7 +185,7 @@ public final class StoredStreams implements JetStreamView {
 
     @Override
     public LeaderRpcClient leader() {
-        return (request, onReply) -> {
+        return (request, isAwaited, onReply) -> {
             if (!hasLeader) {
                 onReply.accept(LeaderReply.newBuilder()
                         .setFailure(LeaderReply.Failure.UNAVAILABLE)

@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import io.stanchion.fair.QueryBacklog;
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.proto.jetstream.ConsumerAck;
@@ -10,6 +12,7 @@ import io.stanchion.proto.jetstream.DeleteConsumerProto;
 import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.proto.jetstream.PullRequest;
+import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.SequenceInfo;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -17,11 +20,10 @@ import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.StreamChange;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -34,8 +36,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     private static final long DELETE_RETRY_NANOS = 1_000_000_000L;
 
-    /** The gateways give up on a query after some seconds, and may send further ones. So the oldest is dropped. */
-    private static final int AWAITING_MAX = 1_024;
+    /** A query that may get an estimate waits this long for the count. Clients usually wait five seconds. */
+    private static final long ESTIMATE_NANOS = 2_000_000_000L;
+
+    private static final long QUERY_POLL_NANOS = 250_000_000L;
 
     /** Further requests do not wait for a recall, so their acks of buffered messages are ignored. */
     private static final int DEFERRED_ACKS_MAX = 16;
@@ -62,8 +66,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     private JetStreamMemberState state;
 
-    /** Queries that wait for the count of the cursor. */
-    private Deque<Runnable> awaitingCount = new ArrayDeque<>(0);
+    /** Queries that wait for the count of the cursor. The gateways limit their number. */
+    private List<WaitingQuery> awaitingCount = new ArrayList<>(0);
+
+    private long queryPollNanos;
 
     /** Requests with acks that wait for the end of a recall. */
     private final List<Runnable> deferredAcks = new ArrayList<>();
@@ -87,6 +93,15 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** The position from which this leader has used the present filter. */
     private long filteredSince;
+
+    /** @param keepsAlive a client uses a new consumer only after the reply, so the wait is no inactivity */
+    private record WaitingQuery(
+            Query query,
+            long sinceNanos,
+            boolean keepsAlive,
+            BooleanSupplier isAwaited,
+            Consumer<ConsumerInfo> onInfo,
+            Runnable onEnded) {}
 
     JetStreamConsumer(
             PullMember member,
@@ -267,7 +282,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         prefetch.recall(logNanos.getAsLong());
         cursor.close();
         receivers.close();
-        awaitingCount.forEach(Runnable::run);
+        takeQueries().forEach(cursor.window().isCounted() ? this::answer : waiting -> waiting.onEnded.run());
         retryDeferredAcks();
         member.leave();
         sink.cancel(member.id());
@@ -275,6 +290,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Unlike {@link #close}, this leaves the consumer in the log, so its clients must not be told of a deletion. */
     void onSuspended() {
+        takeQueries().forEach(waiting -> waiting.onEnded.run());
         cursor.close();
         endRequests();
         prefetch.recall(logNanos.getAsLong());
@@ -464,12 +480,16 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         return receivers.demand() > cursor.window().count() ? StatusMessage.REQUESTS_PENDING : null;
     }
 
-    /** Passes the information about the consumer to the caller, as soon as {@code num_pending} is known. */
-    void query(boolean isAsCreated, Consumer<ConsumerInfo> onInfo) {
-        if (awaitingCount.size() == AWAITING_MAX) {
-            awaitingCount.remove();
-        }
-        awaitingCount.add(() -> onInfo.accept(isAsCreated && asCreated != null ? asCreated : info()));
+    /**
+     * Passes the information about the consumer to the caller, as soon as {@code num_pending} is known.
+     *
+     * @param onEnded runs instead if the consumer is deleted, replaced or suspended before that
+     */
+    void query(Query query, BooleanSupplier isAwaited, Consumer<ConsumerInfo> onInfo, Runnable onEnded) {
+        long now = logNanos.getAsLong();
+        queryPollNanos = awaitingCount.isEmpty() ? now + QUERY_POLL_NANOS : queryPollNanos;
+        boolean keepsAlive = isNew && query.hasConsumerInfo() && !receivers.isActive();
+        awaitingCount.add(new WaitingQuery(query, now, keepsAlive, isAwaited, onInfo, onEnded));
         prefetch.recall(logNanos.getAsLong());
         onChanged();
     }
@@ -482,7 +502,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Lacks what a prefetch buffer has not reported yet. If {@code num_pending} is outdated, it is counted for a later call. */
     ConsumerInfo observe() {
-        cursor.requireCount();
+        if (!isNew) { // otherwise it is counting, or its creator has gone
+            cursor.requireCount();
+        }
         return knownInfo();
     }
 
@@ -592,6 +614,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         redeliveries.expire(now);
         deadLetters.onTimer(now);
+        if (!awaitingCount.isEmpty() && (now >= queryPollNanos || now >= inactiveNanos())) {
+            pollQueries(now);
+        }
         if (isPaused && now >= state.config().getPauseUntilNanos()) {
             isPaused = false;
             advisories.onPauseEnded(state.config().getPauseUntilNanos());
@@ -650,6 +675,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         timer = Math.min(timer, prefetch.nextTimer());
         timer = Math.min(timer, order == null ? Long.MAX_VALUE : order.nextTimer());
         timer = Math.min(timer, deadLetters.nextTimer());
+        timer = Math.min(timer, awaitingCount.isEmpty() ? Long.MAX_VALUE : queryPollNanos);
         timer = Math.min(timer, isPaused ? state.config().getPauseUntilNanos() : Long.MAX_VALUE);
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
@@ -658,10 +684,59 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private void answerQueries() {
         cursor.requireCount();
         if (cursor.window().isCounted()) {
-            Deque<Runnable> queries = awaitingCount;
-            awaitingCount = new ArrayDeque<>(0); // a deque never shrinks
-            queries.forEach(Runnable::run);
+            awaitingCount.forEach(this::answer); // after an exception, the suspension ends the rest
+            takeQueries();
         }
+    }
+
+    private List<WaitingQuery> takeQueries() {
+        List<WaitingQuery> taken = awaitingCount;
+        awaitingCount = new ArrayList<>(0); // a list never shrinks
+        return taken;
+    }
+
+    private void answer(WaitingQuery waiting) {
+        waiting.onInfo.accept(waiting.query.getConsumerInfo().getAsCreated() && asCreated != null ? asCreated : info());
+    }
+
+    /** The count of a durable consumer continues without a caller, so that a client that times out and asks again finally gets an answer. */
+    private void pollQueries(long nowNanos) {
+        queryPollNanos = nowNanos + QUERY_POLL_NANOS;
+        awaitingCount.removeIf(waiting -> !waiting.isAwaited.getAsBoolean());
+        if (awaitingCount.isEmpty()
+                && !receivers.isActive()
+                && state.config().getDurableName().isEmpty()) {
+            cursor.cancelScan();
+        }
+        for (WaitingQuery waiting : takeQueries()) {
+            long waited = nowNanos - waiting.sinceNanos;
+            if (waiting.keepsAlive && (cursor.isScanning() || waited < QueryBacklog.WAIT_NANOS_MAX)) {
+                activeNanos = nowNanos;
+            }
+            if (waiting.query.getMayEstimate()
+                    && waited >= ESTIMATE_NANOS
+                    && !cursor.window().isCounted()
+                    && !prefetch.isActive()) {
+                waiting.onInfo.accept(estimate());
+            } else {
+                awaitingCount.add(waiting);
+            }
+        }
+    }
+
+    private ConsumerInfo estimate() {
+        sink.limitCounters(state.account())
+                .record(
+                        Limit.PENDING_COUNT,
+                        "reported an upper bound as num_pending, because the consumer is still counting its messages; CONSUMER.INFO waits for the exact number account={} stream={} consumer={}",
+                        state.account(),
+                        state.stream(),
+                        state.record().getName());
+        ConsumerInfo known = info();
+        long unread = Math.max(0, member.lastStored() - Math.max(member.position(), member.firstStored() - 1));
+        return known.toBuilder()
+                .setNumPending(known.getNumPending() - cursor.window().count() + unread)
+                .build();
     }
 
     private void prepareTurn() {

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -282,6 +283,11 @@ public final class JetStreamConsumers {
         return demand == null ? null : demand.member().owner();
     }
 
+    /** The member must have started. */
+    public long channelOf(long member) {
+        return requireNonNull(byId.get(member)).member().channelId();
+    }
+
     // Calls that the sink was asked for
 
     /** Lets a member send its next messages. */
@@ -370,22 +376,22 @@ public final class JetStreamConsumers {
     }
 
     /** Answers a query for one consumer, or for a page of consumers. A stream that does not exist has no consumers. */
-    public void query(String account, Query query, Consumer<QueryReply> onReply) {
-        NavigableMap<String, Long> ofStream = of(account, query.getStream());
+    public void query(String account, Query query, BooleanSupplier isAwaited, Consumer<QueryReply> onReply) {
         if (!query.hasConsumerInfo()) {
-            list(ofStream, query.getConsumers(), onReply);
+            list(account, query, isAwaited, onReply);
             return;
         }
-        Long member = ofStream.get(query.getConsumerInfo().getName());
+        Long member = of(account, query.getStream()).get(query.getConsumerInfo().getName());
         JetStreamConsumer demand = find(member);
-        if (demand == null
-                || !isolation.run(demand.member().id(), () -> describe(demand, query.getConsumerInfo(), onReply))) {
+        if (demand == null || !isolation.run(demand.member().id(), () -> describe(demand, query, isAwaited, onReply))) {
             onReply.accept(
                     failure(member == null ? JetStreamError.CONSUMER_NOT_FOUND : JetStreamError.CONSUMER_SUSPENDED));
         }
     }
 
-    private static void describe(JetStreamConsumer demand, ConsumerQuery query, Consumer<QueryReply> onReply) {
+    private void describe(
+            JetStreamConsumer demand, Query whole, BooleanSupplier isAwaited, Consumer<QueryReply> onReply) {
+        ConsumerQuery query = whole.getConsumerInfo();
         if (!query.getUnpinGroup().isEmpty() && !demand.tryUnpin(query.getUnpinGroup())) {
             onReply.accept(failure(JetStreamError.UNKNOWN_PRIORITY_GROUP));
             return;
@@ -393,15 +399,29 @@ public final class JetStreamConsumers {
         QueryReply.Builder reply =
                 QueryReply.newBuilder().setSettled(query.getSequence() > 0 && demand.isSettled(query.getSequence()));
         demand.query(
-                query.getAsCreated(),
-                info -> onReply.accept(reply.addConsumers(info).build()));
+                whole,
+                isAwaited,
+                info -> onReply.accept(reply.addConsumers(info).build()),
+                () -> repeat(demand, whole, isAwaited, onReply));
+    }
+
+    /** The consumer has ended before its count was known. The query finds its successor, or fails. Not at once, because a successor starts later. */
+    private void repeat(JetStreamConsumer ended, Query query, BooleanSupplier isAwaited, Consumer<QueryReply> onReply) {
+        String account = ended.state().account();
+        sink.afterScans(ended.member().owner(), () -> {
+            if (isAwaited.getAsBoolean()) {
+                query(account, query, isAwaited, onReply);
+            }
+        });
     }
 
     private static QueryReply failure(JetStreamError error) {
         return QueryReply.newBuilder().setError(error.toProto()).build();
     }
 
-    private void list(NavigableMap<String, Long> ofStream, ListQuery list, Consumer<QueryReply> onReply) {
+    private void list(String account, Query query, BooleanSupplier isAwaited, Consumer<QueryReply> onReply) {
+        NavigableMap<String, Long> ofStream = of(account, query.getStream());
+        ListQuery list = query.getConsumers();
         long hidden = unlisted.isEmpty()
                 ? 0
                 : ofStream.values().stream().filter(unlisted::contains).count();
@@ -433,7 +453,7 @@ public final class JetStreamConsumers {
         if (page.isEmpty()) {
             onReply.accept(reply.build());
         } else {
-            collect(page, reply, onReply);
+            collect(page, query, isAwaited, reply, onReply);
         }
     }
 
@@ -452,7 +472,12 @@ public final class JetStreamConsumers {
         return demand.state().config().getSerializedSize();
     }
 
-    private void collect(List<JetStreamMemberState> page, QueryReply.Builder reply, Consumer<QueryReply> onReply) {
+    private void collect(
+            List<JetStreamMemberState> page,
+            Query query,
+            BooleanSupplier isAwaited,
+            QueryReply.Builder reply,
+            Consumer<QueryReply> onReply) {
         TreeMap<String, ConsumerInfo> infos = new TreeMap<>();
         Consumer<ConsumerInfo> onInfo = info -> {
             if (infos.put(info.getName(), info) == null && infos.size() == page.size()) {
@@ -460,14 +485,16 @@ public final class JetStreamConsumers {
             }
         };
         for (JetStreamMemberState state : page) {
-            withMember(state.id(), demand -> demand.query(false, onInfo));
+            withMember(
+                    state.id(),
+                    demand -> demand.query(query, isAwaited, onInfo, () -> onInfo.accept(withoutProgress(state))));
             if (isolation.isSuspended(state.id())) {
                 onInfo.accept(withoutProgress(state));
             }
         }
     }
 
-    /** A suspended consumer must not fail the list of the others. */
+    /** A consumer that is suspended, or ends meanwhile, must not fail the list of the others. */
     private static ConsumerInfo withoutProgress(JetStreamMemberState state) {
         return ConsumerInfo.newBuilder()
                 .setStream(state.stream())

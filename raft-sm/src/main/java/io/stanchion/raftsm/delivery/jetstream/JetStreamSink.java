@@ -51,6 +51,9 @@ public interface JetStreamSink {
      */
     void scan(long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult);
 
+    /** Ends the {@link #scan} of a member. None of its callbacks runs afterwards. */
+    void cancelScan(long member);
+
     /** Like {@link #scan}, and beside it. The result has the key of each of the messages that is still stored. */
     void scanKeys(long member, Supplier<KeyScan> onStarted, Consumer<Map<Long, String>> onResult);
 

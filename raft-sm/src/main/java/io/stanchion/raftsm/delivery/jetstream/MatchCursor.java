@@ -6,7 +6,6 @@ import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.MessageSet;
 import io.stanchion.raftsm.delivery.state.StreamChange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: there is at most one scan. A running scan has recorded every change since it began; in any other state it holds none.
  */
 final class MatchCursor {
-    /** A scan during which the stream changes more than this is repeated. At most ten scans run at a time. */
-    private static final int CHANGES_BYTES_MAX = MemoryPool.CHANGES_DURING_SCANS.fixedBytes() / 10;
+    /** At most twelve scans run at a time. */
+    private static final int CHANGES_BYTES_MAX = MemoryPool.CHANGES_DURING_SCANS.fixedBytes() / 12;
 
     /** A literal pattern takes one. */
     private static final int WILDCARD_NANOS_PER_BYTE = 4;
@@ -68,8 +67,9 @@ final class MatchCursor {
 
     /** A scan whose result is not installed yet. */
     private static final class Scan {
-        final List<FilteredStreamChange> changes = new ArrayList<>();
-        long changesBytes;
+        @Nullable
+        ChangesDuringScan changes;
+
         ScanState state = ScanState.WAITING;
 
         @Nullable
@@ -79,25 +79,23 @@ final class MatchCursor {
         ScanResult result;
 
         void begin(ScanRequest begun) {
-            assert state == ScanState.WAITING && changes.isEmpty() : state;
+            assert state == ScanState.WAITING && changes == null : state;
+            changes = new ChangesDuringScan(CHANGES_BYTES_MAX, begun.selectionEnd());
             state = ScanState.RUNNING;
             request = begun;
         }
 
-        /** Returns false if the recorded changes take too much memory. */
+        /** Returns false if the scan must be repeated. */
         boolean tryRecord(StreamChange change, SubjectFilter filter) {
             FilteredStreamChange matched = FilteredStreamChange.of(
                     change, filter, Objects.requireNonNull(request).first() - 1);
-            changes.add(matched);
-            changesBytes += matched.heapBytes();
-            return changesBytes <= CHANGES_BYTES_MAX;
+            return Objects.requireNonNull(changes).tryAdd(matched);
         }
 
         void stop(ScanState next) {
             state = next;
             request = null;
-            changes.clear();
-            changesBytes = 0;
+            changes = null;
         }
     }
 
@@ -267,17 +265,27 @@ final class MatchCursor {
         if (finished == null || result == null) {
             return;
         }
-        boolean isUsable = finished.state != ScanState.OBSOLETE;
+        boolean isUsable = finished.state != ScanState.OBSOLETE
+                && Objects.requireNonNull(finished.changes).canUpdate(result.version());
         if (isUsable && result.version() > followers.version()) {
             return;
         }
         scan = null;
         if (isUsable) {
-            window.install(Objects.requireNonNull(finished.request), result, finished.changes);
+            window.install(Objects.requireNonNull(finished.request), result, Objects.requireNonNull(finished.changes));
             needsVerification = false;
         }
         window.chargeForList();
         listener.onScanned(isUsable ? result.verification() : ScanResult.Verification.NONE);
+    }
+
+    /** Stops counting, until the count is required again. */
+    void cancelScan() {
+        if (scan != null && !window.isCounted()) {
+            sink.cancelScan(member.id());
+            scan = null;
+            window.releaseCharge();
+        }
     }
 
     /** Ignores a running scan from now on. */

@@ -4,7 +4,6 @@ import io.stanchion.raftsm.delivery.PendingRangeLimiter;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
-import java.util.List;
 
 /**
  * The messages after a consumer's position that match its filter. All are counted, but only the next ones are listed, because the list takes
@@ -122,16 +121,23 @@ final class MatchWindow {
     }
 
     /** Takes the result of a scan, and repeats those changes that the scan has not seen. */
-    void install(ScanRequest request, ScanResult result, List<FilteredStreamChange> changes) {
+    void install(ScanRequest request, ScanResult result, ChangesDuringScan changes) {
         long countBefore = count;
         matches = result.matches();
         scannedUntil = result.scannedUntil();
         lastStored = result.lastStored();
         count = result.count();
-        for (FilteredStreamChange change : changes) {
+        for (FilteredStreamChange change : changes.early()) {
             if (change.version() > result.version()) {
                 apply(change, true);
             }
+        }
+        ChangesDuringScan.Summary later = changes.summary();
+        if (later != null) {
+            scannedUntil = Math.min(scannedUntil, later.completeUntil());
+            matches.remove(scannedUntil + 1, Long.MAX_VALUE);
+            count += later.stored() - later.forgotten();
+            apply(later.removals(), later.stored() == 0);
         }
         count = request.isCounting() ? count : countBefore;
         scannedUntil = Math.max(scannedUntil, position);

@@ -86,37 +86,46 @@ final class LeaderQueryHandler implements LeaderRequestHandler {
     }
 
     @Override
-    public boolean onQuery(String account, Query query, Consumer<QueryReply> onReply, Runnable readLater) {
+    public boolean onQuery(
+            String account, Query query, BooleanSupplier isAwaited, Consumer<QueryReply> onReply, Runnable readLater) {
         StreamConfig stream = query.getMessage().getDirect()
                 ? catalog.findForDirectGet(account, query.getStream())
                 : catalog.find(account, query.getStream());
         if (query.getExportPart().hasDescribe()) {
             return leadership.afterAcksCommitted(
-                    account, readLater); // a backup reads consumers from the replicated state
+                    account, isAwaited, readLater); // a backup reads consumers from the replicated state
         } else if (query.hasAccountInfo() || query.hasStreams() || query.hasExportPart()) {
             readLater.run();
         } else if (stream == null) {
             onReply.accept(failure(JetStreamError.STREAM_NOT_FOUND.toProto()));
         } else if (query.hasConsumerInfo() || query.hasConsumers()) {
-            return leadership.queryConsumers(account, query, reply -> onReply.accept(withCluster(reply.toBuilder())));
+            return leadership.queryConsumers(
+                    account, query, isAwaited, reply -> onReply.accept(withCluster(reply.toBuilder())));
         } else if (query.hasProgress()) {
-            return leadership.afterAcksCommitted(account, () -> onReply.accept(QueryReply.getDefaultInstance()));
+            return leadership.afterAcksCommitted(
+                    account, isAwaited, () -> onReply.accept(QueryReply.getDefaultInstance()));
         } else if (!query.getStepDown().getConsumer().isEmpty()) {
-            return requireConsumer(account, query, onReply, readLater);
+            return requireConsumer(account, query, isAwaited, onReply, readLater);
         } else if (stream.getRetention() != StreamConfig.Retention.LIMITS) {
-            return leadership.afterAcksCommitted(account, readLater); // they remove messages
+            return leadership.afterAcksCommitted(account, isAwaited, readLater); // they remove messages
         } else {
             readLater.run();
         }
         return true;
     }
 
-    private boolean requireConsumer(String account, Query stepDown, Consumer<QueryReply> onFailure, Runnable onFound) {
+    private boolean requireConsumer(
+            String account,
+            Query stepDown,
+            BooleanSupplier isAwaited,
+            Consumer<QueryReply> onFailure,
+            Runnable onFound) {
         Query info = stepDown.toBuilder()
+                .setMayEstimate(true)
                 .setConsumerInfo(ConsumerQuery.newBuilder()
                         .setName(stepDown.getStepDown().getConsumer()))
                 .build();
-        return leadership.queryConsumers(account, info, reply -> {
+        return leadership.queryConsumers(account, info, isAwaited, reply -> {
             if (reply.hasError()) {
                 onFailure.accept(reply);
             } else {

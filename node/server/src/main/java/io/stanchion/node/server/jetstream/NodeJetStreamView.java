@@ -181,7 +181,7 @@ public record NodeJetStreamView(
     @Override
     public LeaderRpcClient leader() {
         return node == null
-                ? (request, onReply) -> onReply.accept(LeaderReply.newBuilder()
+                ? (request, isAwaited, onReply) -> onReply.accept(LeaderReply.newBuilder()
                         .setFailure(LeaderReply.Failure.UNAVAILABLE)
                         .build())
                 : node.calls();
