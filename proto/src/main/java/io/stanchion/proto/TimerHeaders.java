@@ -5,7 +5,9 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -32,6 +34,9 @@ public final class TimerHeaders {
 
     /** Bounds the time to parse a duration. */
     private static final int DURATION_LENGTH_MAX = 64;
+
+    /** Each schedule is parsed three times, and the general parser is slow. A zero stands for any digit. */
+    private static final String USUAL_TIME_LAYOUT = "0000-00-00T00:00:00Z";
 
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,18}");
     private static final Instant LATEST = Instant.ofEpochSecond(0, Long.MAX_VALUE);
@@ -87,10 +92,38 @@ public final class TimerHeaders {
     /** Returns Unix nanoseconds as {@link #nanosOf} does; {@link #INVALID} unless the text is in RFC 3339 format. */
     public static long parseTime(String text) {
         try {
-            return nanosOf(OffsetDateTime.parse(text).toInstant());
+            return nanosOf(
+                    hasUsualLayout(text)
+                            ? parseUsual(text)
+                            : OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeException e) {
             return INVALID;
         }
+    }
+
+    private static boolean hasUsualLayout(String text) {
+        boolean fits = text.length() == USUAL_TIME_LAYOUT.length();
+        for (int i = 0; fits && i < text.length(); i++) {
+            char c = text.charAt(i);
+            fits = USUAL_TIME_LAYOUT.charAt(i) == (c >= '0' && c <= '9' ? '0' : c);
+        }
+        return fits;
+    }
+
+    private static Instant parseUsual(String text) {
+        int year = 100 * twoDigits(text, 0) + twoDigits(text, 2);
+        return LocalDateTime.of(
+                        year,
+                        twoDigits(text, 5),
+                        twoDigits(text, 8),
+                        twoDigits(text, 11),
+                        twoDigits(text, 14),
+                        twoDigits(text, 17))
+                .toInstant(ZoneOffset.UTC);
+    }
+
+    private static int twoDigits(String text, int at) {
+        return 10 * (text.charAt(at) - '0') + text.charAt(at + 1) - '0';
     }
 
     /** Unix nanoseconds, clamped to the positive values of a {@code long}. */

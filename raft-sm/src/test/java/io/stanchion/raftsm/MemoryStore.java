@@ -31,6 +31,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
     private final Map<Long, Long> afterGap = new TreeMap<>();
 
     private int indexReads;
+    private int indexSeeks;
     private int scannedRows;
 
     public void write(ChangeSet changes) {
@@ -60,6 +61,10 @@ public final class MemoryStore implements RunIndex, IndexStore {
         return indexReads;
     }
 
+    public int indexSeeks() {
+        return indexSeeks;
+    }
+
     /** Lookups, seeks and scanned rows. */
     public int rowsRead() {
         return indexReads + scannedRows;
@@ -77,6 +82,7 @@ public final class MemoryStore implements RunIndex, IndexStore {
 
     @Override
     public List<Entry> scan(IndexKey from, IndexKey to, Order order, int max, LongConsumer onDeleted) {
+        indexSeeks++;
         NavigableMap<IndexKey, ByteString> range = index.subMap(from, true, to, false);
         List<Entry> found = (order == Order.ASCENDING ? range : range.descendingMap())
                 .entrySet().stream()

@@ -83,4 +83,21 @@ class MessageScheduleTest {
                                 parse("@daily", ZoneId.systemDefault().getId()))
                         .firstNanos(1));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2031-12-28T23:58:47",
+                "2028-02-29T00:00:00",
+                "2027-02-29T00:00:00",
+                "2027-01-01T24:00:00",
+                "2027-01-01T23:59:60",
+                "0000-01-01T00:00:00",
+                "9999-01-01T00:00:00",
+                "2027-01-01 00:00:00",
+                "2027-01-0:T00:00:00"
+            })
+    void shouldReadBothSpellingsOfUtcAlike(String time) {
+        assertThat(TimerHeaders.parseTime(time + "Z")).isEqualTo(TimerHeaders.parseTime(time + "+00:00"));
+    }
 }

@@ -6,7 +6,7 @@ import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.TimerHeaders;
 import io.stanchion.proto.jetstream.StreamConfig;
-import io.stanchion.raftsm.model.MessageTimers.Reference;
+import io.stanchion.raftsm.model.MessageTimers.Deadline;
 import io.stanchion.raftsm.model.MessageTimers.Timer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * entry stores their subject delete markers, so each marker is stored exactly once.
  */
 final class MessageExpiry {
-    private static final int PAGE_ROWS = 32;
+    // A publish usually finds one message expired, and a tick may find thousands.
+    private static final int PAGE_ROWS_MIN = 2;
+    private static final int PAGE_ROWS_MAX = 128;
 
     private final StreamConfig config;
     private final StreamContentEditor editor;
@@ -32,7 +34,11 @@ final class MessageExpiry {
     private final ByteString markerHeaders;
 
     private final List<ByteString> markers = new ArrayList<>();
-    private final Queue<Reference> page = new ArrayDeque<>();
+    private final Queue<Deadline> page = new ArrayDeque<>();
+    private int pageRows = PAGE_ROWS_MIN;
+
+    /** The run of the last step by age. Behind a message that never expires, finding a run takes a seek. */
+    private @Nullable RunManifest aging;
 
     MessageExpiry(Stream stream, StreamContentEditor editor, long nowNanos) {
         this.editor = editor;
@@ -75,7 +81,9 @@ final class MessageExpiry {
     private void stepByAge() {
         long from = Math.max(timers.agingFrom, content.first);
         editor.work().spend(timers.isEmpty() ? 0 : 2L * WorkBudget.ROW);
-        RunManifest run = content.runFrom(from);
+        RunManifest run =
+                aging != null && aging.first() <= from && aging.next(from) != 0 ? aging : content.runFrom(from);
+        aging = run;
         if (run == null) {
             timers.agingFrom = content.last + 1;
             timers.agingSinceNanos = 0;
@@ -100,24 +108,28 @@ final class MessageExpiry {
     /** As {@link #stepByAge}. */
     private void stepByTtl() {
         if (page.isEmpty()) {
-            page.addAll(timers.firstExpiries(PAGE_ROWS));
+            page.addAll(timers.firstExpiries(pageRows));
+            pageRows = Math.min(PAGE_ROWS_MAX, 4 * pageRows);
             editor.work().spend(WorkBudget.ROW + (long) WorkBudget.SCANNED_ROW * page.size());
         }
-        Reference next = page.peek();
-        if (next == null || next.position > timers.expiryNanos) {
-            timers.expiryNanos = next == null ? MessageTimers.NONE : next.position;
+        Deadline next = page.peek();
+        if (next == null || next.nanos > timers.expiryNanos) {
+            timers.expiryNanos = next == null ? MessageTimers.NONE : next.nanos;
             return;
         }
-        Timer timer = timers.of(page.remove().sequence);
-        if (timer != null) { // max_age may have removed the message since the scan
-            editor.work().spend(2L * WorkBudget.ROW);
-            RunManifest run = content.runOf(timer.sequence);
+        Timer timer = timers.expiringAt(next);
+        if (timer == null) {
+            page.remove();
+        } else {
+            RunManifest run = content.run(timer.run);
             long endNanos = timer.endOfTtl(content, run);
             if (endNanos <= nowNanos || timer.sequence < content.first) {
                 remove(run, timer.sequence, timer);
             } else { // the clock was set back, and then forward
+                editor.work().spend(4L * WorkBudget.ROW);
                 timers.setExpiry(timer, endNanos);
                 page.clear();
+                pageRows = PAGE_ROWS_MIN;
             }
         }
     }

@@ -9,6 +9,7 @@ import io.stanchion.raftsm.model.row.IndexRowWriter;
 import io.stanchion.raftsm.model.row.IndexSpace;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import io.stanchion.raftsm.model.row.StreamRowCache;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,23 +18,25 @@ import org.jspecify.annotations.Nullable;
  * The TTLs and schedules of the messages of one stream. They are rows of its index, so their number takes no heap, and a purge drops them with
  * the messages. Owned by the owner of the index.
  *
+ * <p>A row has the timers of {@value #PAGE_SEQUENCES} consecutive sequences. Two queues list these pages by time, once for each distinct time in a
+ * page. So messages that were published together, and are due together, share their rows.
+ *
  * <p>The times in the fields are lower bounds. So removing a message needs no search for the next deadline.
  */
 final class MessageTimers {
     static final long NONE = Long.MAX_VALUE;
 
-    // The kinds of rows: by sequence, by time and sequence (two queues), and by the ID of a subject.
-    private static final char TIMER = 't';
+    // The kinds of rows: the pages by sequence, and the two queues by time and sequence.
+    private static final char PAGE = 't';
     private static final char EXPIRY = 'e';
     private static final char DUE = 'd';
-    private static final char SCHEDULE_OF_SUBJECT = 'c';
 
-    private static final int PAGE_ROWS = 32;
+    private static final int PAGE_SEQUENCES = 16;
 
     private final StreamRowCache index;
     private final IndexSpace space;
 
-    /** The number of {@link Timer} rows. */
+    /** The number of timers. */
     private long messages;
 
     // As in TimersRow
@@ -43,9 +46,15 @@ final class MessageTimers {
     long agingSinceNanos;
     private long adjustFrom;
 
-    /** What the headers of one message have asked for. */
-    static final class Timer extends IndexRow {
+    /** What the headers of one message have asked for. As a part of an {@link IndexRow}, it must not be kept. */
+    static final class Timer {
+        private static final int HEAP_BYTES = 72;
+
+        private final Page page;
         final long sequence;
+
+        /** The first sequence of the run of the message. Saves a backward seek. */
+        final long run;
 
         /** 0 without a TTL; {@link #NONE} if the message is exempt from {@code max_age}. */
         long expiryNanos;
@@ -64,15 +73,19 @@ final class MessageTimers {
         /** When {@link #dueNanos} was set. */
         private long plannedNanos;
 
-        private Timer(IndexSpace space, IndexKey key, long sequence, long expiryNanos, boolean isMarker) {
-            super(space, key);
+        private Timer(Page page, long sequence, long run, boolean isMarker) {
+            this.page = page;
             this.sequence = sequence;
-            this.expiryNanos = expiryNanos;
+            this.run = run;
             this.isMarker = isMarker;
         }
 
-        private Timer(IndexSpace space, IndexKey key, IndexRowReader value) {
-            this(space, key, value.number(), value.number(), value.number() != 0);
+        private Timer(Page page, IndexRowReader value) {
+            this.page = page;
+            sequence = page.first + value.number();
+            run = sequence - value.number();
+            expiryNanos = value.number();
+            isMarker = value.number() != 0;
             dueNanos = value.number();
             isPlanned = value.number() != 0;
             plannedNanos = value.number();
@@ -80,45 +93,89 @@ final class MessageTimers {
         }
 
         /** When the TTL ends according to the present age of the message. */
-        long endOfTtl(StreamContent content, RunManifest run) {
-            return Math.max(1, content.agingSinceNanos(sequence, run.timestampNanos())) + ttlNanos;
+        long endOfTtl(StreamContent content, RunManifest manifest) {
+            return Math.max(1, content.agingSinceNanos(sequence, manifest.timestampNanos())) + ttlNanos;
+        }
+
+        private long nanosIn(char queue) {
+            return queue == EXPIRY ? expiryNanos : dueNanos;
+        }
+
+        private void encode(IndexRowWriter value) {
+            value.number(sequence - page.first).number(sequence - run);
+            value.number(expiryNanos).number(isMarker ? 1 : 0);
+            value.number(dueNanos).number(isPlanned ? 1 : 0);
+            value.number(plannedNanos).number(ttlNanos);
+        }
+    }
+
+    /** Never empty. */
+    private static final class Page extends IndexRow {
+        private final long first;
+        private final @Nullable Timer[] timers = new Timer[PAGE_SEQUENCES];
+        private int size;
+
+        private Page(IndexSpace space, IndexKey key, long first) {
+            super(space, key);
+            this.first = first;
+        }
+
+        private Page(IndexSpace space, IndexKey key, IndexRowReader value) {
+            this(space, key, value.number());
+            while (value.hasMore()) {
+                add(new Timer(this, value));
+            }
+        }
+
+        private void add(Timer timer) {
+            timers[offsetOf(timer.sequence)] = timer;
+            size++;
+        }
+
+        /** Whether another timer needs the same row of a queue. */
+        private boolean sharesTime(Timer timer, char queue) {
+            for (Timer other : timers) {
+                if (other != null && other != timer && other.nanosIn(queue) == timer.nanosIn(queue)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         @Override
         protected void encode(IndexRowWriter value) {
-            value.number(sequence).number(expiryNanos).number(isMarker ? 1 : 0);
-            value.number(dueNanos)
-                    .number(isPlanned ? 1 : 0)
-                    .number(plannedNanos)
-                    .number(ttlNanos);
+            value.number(first);
+            for (Timer timer : timers) {
+                if (timer != null) {
+                    timer.encode(value);
+                }
+            }
         }
 
         @Override
         protected int heapBytes() {
-            return 6 * Long.BYTES;
+            return 96 + Timer.HEAP_BYTES * size;
         }
     }
 
-    /** A row of a secondary index of the timers. */
-    static final class Reference extends IndexRow {
-        /** A time, or the ID of a subject. */
-        final long position;
+    /** A row of a queue: the page that begins at this sequence has timers for this time. */
+    static final class Deadline extends IndexRow {
+        final long nanos;
+        private final long page;
 
-        final long sequence;
-
-        private Reference(IndexSpace space, IndexKey key, long position, long sequence) {
+        private Deadline(IndexSpace space, IndexKey key, long nanos, long page) {
             super(space, key);
-            this.position = position;
-            this.sequence = sequence;
+            this.nanos = nanos;
+            this.page = page;
         }
 
-        private Reference(IndexSpace space, IndexKey key, IndexRowReader value) {
+        private Deadline(IndexSpace space, IndexKey key, IndexRowReader value) {
             this(space, key, value.number(), value.number());
         }
 
         @Override
         protected void encode(IndexRowWriter value) {
-            value.number(position).number(sequence);
+            value.number(nanos).number(page);
         }
 
         @Override
@@ -158,45 +215,90 @@ final class MessageTimers {
 
     @Nullable
     Timer of(long sequence) {
-        return isEmpty() ? null : index.get(space, IndexKey.of(space, TIMER, sequence), Timer::new);
+        Page page = pageOf(sequence);
+        return page == null ? null : page.timers[offsetOf(sequence)];
+    }
+
+    private @Nullable Page pageOf(long sequence) {
+        return isEmpty() ? null : index.get(space, keyOf(sequence), Page::new);
+    }
+
+    private IndexKey keyOf(long sequence) {
+        return IndexKey.of(space, PAGE, sequence - offsetOf(sequence));
+    }
+
+    private static int offsetOf(long sequence) {
+        return (int) sequence & (PAGE_SEQUENCES - 1);
     }
 
     /** A subject has at most one schedule. */
     @Nullable
     Timer scheduleOf(SubjectRow subject) {
-        Reference found = isEmpty() ? null : index.get(space, keyOf(subject), Reference::new);
-        return found == null ? null : of(found.sequence);
+        return subject.schedule == 0 ? null : of(subject.schedule);
     }
 
     /** The first TTLs to end. */
-    List<Reference> firstExpiries(int max) {
+    List<Deadline> firstExpiries(int max) {
         return scan(EXPIRY, expiryNanos, max);
     }
 
     /** The first schedules to become due. */
-    List<Reference> firstSchedules(int max) {
+    List<Deadline> firstSchedules(int max) {
         return scan(DUE, dueNanos, max);
     }
 
-    private List<Reference> scan(char queue, long fromNanos, int max) {
+    private List<Deadline> scan(char queue, long fromNanos, int max) {
         IndexKey end = IndexKey.of(space, queue).prefixEnd();
-        return index.scan(space, IndexKey.of(space, queue, fromNanos), end, Order.ASCENDING, max, Reference::new);
+        return index.scan(space, IndexKey.of(space, queue, fromNanos), end, Order.ASCENDING, max, Deadline::new);
+    }
+
+    /** The first timer that is left of a result of {@link #firstExpiries}; null if there is none. */
+    @Nullable
+    Timer expiringAt(Deadline deadline) {
+        Page page = pageOf(deadline.page);
+        if (page != null) {
+            for (Timer timer : page.timers) {
+                if (timer != null && timer.expiryNanos == deadline.nanos) {
+                    return timer;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The timers of a result of {@link #firstSchedules}. */
+    List<Timer> dueAt(Deadline deadline) {
+        List<Timer> due = new ArrayList<>();
+        for (Timer timer : Objects.requireNonNull(pageOf(deadline.page)).timers) {
+            if (timer != null && timer.dueNanos == deadline.nanos) {
+                due.add(timer);
+            }
+        }
+        return due;
     }
 
     /** @param endNanos see {@link Timer#expiryNanos} */
-    Timer add(long sequence, long storedNanos, long endNanos, boolean isMarker) {
-        Timer timer = new Timer(space, IndexKey.of(space, TIMER, sequence), sequence, endNanos, isMarker);
+    Timer add(long sequence, long run, long storedNanos, long endNanos, boolean isMarker) {
+        Page page = pageOf(sequence);
+        if (page == null) {
+            page = new Page(space, keyOf(sequence), sequence - offsetOf(sequence));
+            index.add(page);
+        }
+        Timer timer = new Timer(page, sequence, run, isMarker);
+        timer.expiryNanos = endNanos;
         timer.ttlNanos = endNanos == 0 || endNanos == NONE ? 0 : endNanos - storedNanos;
-        index.add(timer);
+        page.add(timer);
+        index.changed(page);
         messages++;
-        enqueue(EXPIRY, endNanos, sequence);
+        enqueue(timer, EXPIRY);
         expiryNanos = endNanos == 0 ? expiryNanos : Math.min(expiryNanos, endNanos);
         return timer;
     }
 
     /** The subject must have no schedule. */
     void beginSchedule(Timer timer, SubjectRow subject, long storedNanos) {
-        index.add(new Reference(space, keyOf(subject), subject.id, timer.sequence));
+        subject.schedule = timer.sequence;
+        index.changed(subject);
         timer.plannedNanos = storedNanos;
         setDue(timer, storedNanos);
     }
@@ -211,24 +313,25 @@ final class MessageTimers {
 
     /** The message stays. */
     void endSchedule(Timer schedule, SubjectRow subject) {
-        removeReference(keyOf(subject));
+        subject.schedule = 0;
+        index.changed(subject);
         setDue(schedule, 0);
     }
 
     private void setDue(Timer timer, long nanos) {
-        dequeue(DUE, timer.dueNanos, timer.sequence);
-        enqueue(DUE, nanos, timer.sequence);
+        dequeue(timer, DUE);
         timer.dueNanos = nanos;
-        index.changed(timer);
+        enqueue(timer, DUE);
+        index.changed(timer.page);
         dueNanos = nanos == 0 ? dueNanos : Math.min(dueNanos, nanos);
     }
 
     void setExpiry(Timer timer, long nanos) {
         if (nanos != timer.expiryNanos) {
-            dequeue(EXPIRY, timer.expiryNanos, timer.sequence);
-            enqueue(EXPIRY, nanos, timer.sequence);
+            dequeue(timer, EXPIRY);
             timer.expiryNanos = nanos;
-            index.changed(timer);
+            enqueue(timer, EXPIRY);
+            index.changed(timer.page);
             expiryNanos = Math.min(expiryNanos, nanos);
         }
     }
@@ -247,23 +350,32 @@ final class MessageTimers {
      * schedule does not fire twice after a step of one minute.
      */
     void adjust(StreamContent content, long nowNanos, WorkBudget work) {
-        IndexKey end = IndexKey.of(space, TIMER).prefixEnd();
+        IndexKey end = IndexKey.of(space, PAGE).prefixEnd();
         while (isAdjusting() && work.isLeft()) {
-            List<Timer> page = index.scan(
-                    space, IndexKey.of(space, TIMER, adjustFrom), end, Order.ASCENDING, PAGE_ROWS, Timer::new);
-            work.spend(WorkBudget.ROW * (1 + 4L * page.size()));
-            for (Timer scanned : page) {
-                Timer timer = Objects.requireNonNull(of(scanned.sequence));
-                if (timer.ttlNanos != 0) {
-                    setExpiry(timer, timer.endOfTtl(content, content.runOf(timer.sequence)));
-                }
-                if (timer.dueNanos > nowNanos && timer.plannedNanos - nowNanos > timer.dueNanos - timer.plannedNanos) {
-                    timer.isPlanned = false;
-                    timer.plannedNanos = nowNanos;
-                    setDue(timer, nowNanos);
+            work.spend(WorkBudget.ROW);
+            Page page = index.first(space, keyOf(adjustFrom), end, Order.ASCENDING, Page::new);
+            if (page == null) {
+                adjustFrom = 0;
+                return;
+            }
+            work.spend(4L * WorkBudget.ROW * page.size);
+            for (Timer timer : page.timers) {
+                if (timer != null) {
+                    adjust(timer, content, nowNanos);
                 }
             }
-            adjustFrom = page.size() < PAGE_ROWS ? 0 : page.get(PAGE_ROWS - 1).sequence + 1;
+            adjustFrom = page.first + PAGE_SEQUENCES;
+        }
+    }
+
+    private void adjust(Timer timer, StreamContent content, long nowNanos) {
+        if (timer.ttlNanos != 0) {
+            setExpiry(timer, timer.endOfTtl(content, content.run(timer.run)));
+        }
+        if (timer.dueNanos > nowNanos && timer.plannedNanos - nowNanos > timer.dueNanos - timer.plannedNanos) {
+            timer.isPlanned = false;
+            timer.plannedNanos = nowNanos;
+            setDue(timer, nowNanos);
         }
     }
 
@@ -275,12 +387,18 @@ final class MessageTimers {
             return;
         }
         if (timer.dueNanos != 0) {
-            work.spend(2L * WorkBudget.ROW);
+            work.spend(WorkBudget.ROW);
             endSchedule(timer, subject);
         }
-        work.spend(WorkBudget.ROW);
-        dequeue(EXPIRY, timer.expiryNanos, sequence);
-        index.remove(timer);
+        if (dequeue(timer, EXPIRY)) {
+            work.spend(WorkBudget.ROW);
+        }
+        timer.page.timers[offsetOf(sequence)] = null;
+        if (--timer.page.size == 0) {
+            index.remove(timer.page);
+        } else {
+            index.changed(timer.page);
+        }
         if (--messages == 0) {
             expiryNanos = NONE;
             dueNanos = NONE;
@@ -290,23 +408,28 @@ final class MessageTimers {
         }
     }
 
-    private void enqueue(char queue, long nanos, long sequence) {
-        if (nanos != 0 && nanos != NONE) {
-            index.add(new Reference(space, IndexKey.of(space, queue, nanos, sequence), nanos, sequence));
+    private void enqueue(Timer timer, char queue) {
+        Deadline own = ownDeadline(timer, queue);
+        if (own != null) {
+            index.addImmutable(own);
         }
     }
 
-    private void dequeue(char queue, long nanos, long sequence) {
-        if (nanos != 0 && nanos != NONE) {
-            removeReference(IndexKey.of(space, queue, nanos, sequence));
+    /** Returns whether that has deleted a row. */
+    private boolean dequeue(Timer timer, char queue) {
+        Deadline own = ownDeadline(timer, queue);
+        if (own != null) {
+            index.removeImmutable(own);
         }
+        return own != null;
     }
 
-    private void removeReference(IndexKey key) {
-        index.remove(Objects.requireNonNull(index.get(space, key, Reference::new)));
-    }
-
-    private IndexKey keyOf(SubjectRow subject) {
-        return IndexKey.of(space, SCHEDULE_OF_SUBJECT, subject.id);
+    /** The row that a queue has for this timer alone; null if there is none. */
+    private @Nullable Deadline ownDeadline(Timer timer, char queue) {
+        long nanos = timer.nanosIn(queue);
+        Page page = timer.page;
+        return nanos == 0 || nanos == NONE || page.sharesTime(timer, queue)
+                ? null
+                : new Deadline(space, IndexKey.of(space, queue, nanos, page.first), nanos, page.first);
     }
 }

@@ -5,7 +5,6 @@ import io.stanchion.raftsm.model.row.IndexStore.Order;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,7 @@ final class PurgedRuns {
     /** Moves {@link #from} to the oldest run, and returns that run; null if none is left. */
     @Nullable
     RunManifest advance() {
-        RunManifest oldest = isEmpty() ? null : find(content.first, Order.ASCENDING);
+        RunManifest oldest = isEmpty() ? null : findOldest();
         if (oldest == null || oldest.last() >= content.first) {
             from = 0;
             return null;
@@ -39,17 +38,12 @@ final class PurgedRuns {
         return oldest;
     }
 
-    /** The run of a purged message that the index still has. */
-    RunManifest runOf(long sequence) {
-        return Objects.requireNonNull(find(sequence + 1, Order.DESCENDING));
-    }
-
-    private @Nullable RunManifest find(long end, Order order) {
+    private @Nullable RunManifest findOldest() {
         return content.index.first(
                 content.space,
                 RunManifest.key(content.space, from),
-                RunManifest.key(content.space, end),
-                order,
+                RunManifest.key(content.space, content.first),
+                Order.ASCENDING,
                 RunManifest::new);
     }
 

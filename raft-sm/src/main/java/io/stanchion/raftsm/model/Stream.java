@@ -354,15 +354,17 @@ public sealed class Stream permits ChannelBackedStream {
         return reply;
     }
 
-    /** Stores subject delete markers, or the message of a schedule. */
+    /** Stores subject delete markers, or the message of a schedule. The caller must {@link #finish} the editor. */
     final StreamReply storeGenerated(
-            ByteString records, List<PublishConditions> conditions, StorageQuota.Room room, EffectCollector out) {
-        StreamContentEditor editor = edit(Cause.LIMITS, out);
+            StreamContentEditor editor,
+            ByteString records,
+            List<PublishConditions> conditions,
+            StorageQuota.Room room,
+            EffectCollector out) {
         StreamReply reply = new StreamAppender(this, editor, room, records, out).generate(conditions);
         if (sweepLast == 0) { // the sweep may bring the totals below their limits
             enforceTotals(editor);
         }
-        finish(editor, out);
         return reply;
     }
 
@@ -508,7 +510,9 @@ public sealed class Stream permits ChannelBackedStream {
             editor.finish();
             channel.changed();
             if (!markers.isEmpty()) {
-                storeGenerated(markers, List.of(), StorageQuota.Room.ANY, out);
+                StreamContentEditor marking = edit(Cause.LIMITS, out);
+                storeGenerated(marking, markers, List.of(), StorageQuota.Room.ANY, out);
+                finish(marking, out);
                 requestTimerTick(out);
             }
         }
@@ -579,7 +583,7 @@ public sealed class Stream permits ChannelBackedStream {
         return new StreamContentEditor(this, streams.work(account), cause, out);
     }
 
-    private void finish(StreamContentEditor editor, EffectCollector out) {
+    final void finish(StreamContentEditor editor, EffectCollector out) {
         editor.finish();
         requestTrim(out);
     }

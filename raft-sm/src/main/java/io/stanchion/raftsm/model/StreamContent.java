@@ -414,11 +414,6 @@ public sealed class StreamContent permits ChannelContent {
         return run == null || !run.isEmpty() ? run : runUpTo(run.first() - 1);
     }
 
-    /** The run of a message that is stored, or is in the {@link PurgedRuns}. */
-    final RunManifest runOf(long sequence) {
-        return sequence < first ? purged.runOf(sequence) : Objects.requireNonNull(runFrom(sequence));
-    }
-
     /** The nearest runs with messages that begin in {@code from..to}. They must not be changed. */
     final List<RunManifest> runs(long from, long to, Order order, int max) {
         List<RunManifest> runs = index.scan(

@@ -8,9 +8,11 @@ import io.stanchion.proto.stream.PublishConditions.Rollup;
 import io.stanchion.proto.stream.ScheduleAdvance;
 import io.stanchion.proto.stream.ScheduleStepProto;
 import io.stanchion.proto.stream.StreamReply;
-import io.stanchion.raftsm.model.MessageTimers.Reference;
+import io.stanchion.raftsm.delivery.state.StreamChange.Cause;
+import io.stanchion.raftsm.model.MessageTimers.Deadline;
 import io.stanchion.raftsm.model.MessageTimers.Timer;
 import io.stanchion.raftsm.model.limits.JetStreamLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * for each time, also across leader changes. Owned by the apply thread.
  */
 public record StreamSchedules(Stream stream) {
-    public static final int STEP_SCHEDULES_MAX = 128;
+    public static final int STEP_SCHEDULES_MAX = 512;
+
+    /** Each costs the lookup of a row while apply waits. */
+    private static final int STEP_DEADLINES_MAX = 128;
 
     /** For the roll-up and the limits after one message, and for deleting its schedule. */
     private static final int WORK_PER_MESSAGE = 16 * WorkBudget.ROW;
@@ -31,10 +36,8 @@ public record StreamSchedules(Stream stream) {
         if (stream.scheduleDueNanos() > nowNanos) {
             return null;
         }
-        MessageTimers timers = stream.content().timers;
-        List<ScheduleStep.Due> due = timers.firstSchedules(STEP_SCHEDULES_MAX).stream()
-                .filter(queued -> queued.position <= nowNanos && queued.sequence >= stream.content().first)
-                .map(queued -> Objects.requireNonNull(timers.of(queued.sequence)))
+        List<ScheduleStep.Due> due = firstDue(nowNanos).stream()
+                .filter(timer -> timer.sequence >= stream.content().first)
                 .map(timer -> new ScheduleStep.Due(timer.sequence, timer.dueNanos, timer.isPlanned))
                 .toList();
         return new ScheduleStep(
@@ -46,6 +49,19 @@ public record StreamSchedules(Stream stream) {
                 due);
     }
 
+    private List<Timer> firstDue(long nowNanos) {
+        MessageTimers timers = stream.content().timers;
+        List<Timer> due = new ArrayList<>();
+        for (Deadline deadline : timers.firstSchedules(STEP_DEADLINES_MAX)) {
+            List<Timer> more = deadline.nanos <= nowNanos ? timers.dueAt(deadline) : List.of();
+            if (more.isEmpty() || due.size() + more.size() > STEP_SCHEDULES_MAX) {
+                break;
+            }
+            due.addAll(more);
+        }
+        return due;
+    }
+
     /** A schedule whose message is refused stays due. The reply has that error if no other schedule has advanced. */
     public StreamReply advance(
             ScheduleStepProto step, ByteString records, JetStreamLimits limits, EffectCollector out) {
@@ -55,14 +71,24 @@ public record StreamSchedules(Stream stream) {
         MessageTimers timers = stream.content().timers;
         RunRecordCursor cursor = new RunRecordCursor(records);
         StreamReply.Builder reply = StreamReply.newBuilder();
+        StreamContentEditor editor = stream.edit(Cause.LIMITS, out);
+        StorageQuota.Room room = stream.room(limits);
         boolean hasAdvanced = false;
         for (ScheduleAdvance advance : step.getAdvancesList()) {
             int start = cursor.end();
             boolean fires = advance.getFires() && cursor.next();
-            if (unchanged(advance) == null || advance.getDueNanos() > out.timeNanos()) {
+            Timer schedule = unchanged(advance);
+            if (schedule == null || advance.getDueNanos() > out.timeNanos()) {
                 continue;
             }
-            ApiError error = fires ? fire(advance, records.substring(start, cursor.end()), limits, out) : null;
+            ApiError error = fires
+                    ? fire(
+                            advance,
+                            records.substring(start, cursor.end()),
+                            editor,
+                            room.plus(freedBytes(advance, schedule)),
+                            out)
+                    : null;
             if (error == null) {
                 setNext(advance, out.timeNanos());
                 hasAdvanced = true;
@@ -70,9 +96,10 @@ public record StreamSchedules(Stream stream) {
                 reply.setError(error);
             }
         }
-        endPurged();
-        List<Reference> first = timers.firstSchedules(1);
-        timers.dueNanos = first.isEmpty() ? MessageTimers.NONE : first.get(0).position;
+        stream.finish(editor, out);
+        endPurged(out.timeNanos());
+        List<Deadline> first = timers.firstSchedules(1);
+        timers.dueNanos = first.isEmpty() ? MessageTimers.NONE : first.get(0).nanos;
         stream.channel().changed();
         stream.requestTimerTick(out);
         return hasAdvanced ? StreamReply.getDefaultInstance() : reply.build();
@@ -86,17 +113,21 @@ public record StreamSchedules(Stream stream) {
     }
 
     /** A message may use the room of the schedule that it deletes. Otherwise an account that is full of schedules would stay full. */
+    private long freedBytes(ScheduleAdvance advance, Timer schedule) {
+        return advance.getNextNanos() == 0 ? stream.content().run(schedule.run).sizeAt(schedule.sequence) : 0;
+    }
+
     private @Nullable ApiError fire(
-            ScheduleAdvance advance, ByteString record, JetStreamLimits limits, EffectCollector out) {
-        StorageQuota.Room room = stream.room(limits);
-        long freedBytes = advance.getNextNanos() == 0
-                ? stream.content().runOf(advance.getSequence()).sizeAt(advance.getSequence())
-                : 0;
+            ScheduleAdvance advance,
+            ByteString record,
+            StreamContentEditor editor,
+            StorageQuota.Room room,
+            EffectCollector out) {
         PublishConditions conditions = PublishConditions.newBuilder()
                 .setRollup(advance.getRollsUp() ? Rollup.SUBJECT : Rollup.NONE)
                 .build();
         stream.work().grant(WORK_PER_MESSAGE);
-        StreamReply reply = stream.storeGenerated(record, List.of(conditions), room.plus(freedBytes), out);
+        StreamReply reply = stream.storeGenerated(editor, record, List.of(conditions), room, out);
         return reply.getExceptionsCount() == 0 ? null : reply.getExceptions(0).getError();
     }
 
@@ -112,18 +143,18 @@ public record StreamSchedules(Stream stream) {
     }
 
     /** The schedules of {@link PurgedRuns} must not hold up the others in the queue. */
-    private void endPurged() {
+    private void endPurged(long nowNanos) {
         StreamContent content = stream.content();
         if (!content.purged.isEmpty()) {
-            content.timers.firstSchedules(STEP_SCHEDULES_MAX).stream()
-                    .filter(queued -> queued.sequence < content.first)
-                    .forEach(queued -> end(Objects.requireNonNull(content.timers.of(queued.sequence))));
+            firstDue(nowNanos).stream()
+                    .filter(timer -> timer.sequence < content.first)
+                    .forEach(this::end);
         }
     }
 
     private void end(Timer schedule) {
         StreamContent content = stream.content();
-        ByteString subject = content.runOf(schedule.sequence).subjectAt(schedule.sequence);
+        ByteString subject = content.run(schedule.run).subjectAt(schedule.sequence);
         content.timers.endSchedule(schedule, Objects.requireNonNull(content.subject(subject)));
     }
 }

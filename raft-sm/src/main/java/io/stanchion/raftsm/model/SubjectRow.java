@@ -31,6 +31,9 @@ final class SubjectRow extends IndexRow {
     /** An unfinished roll-up removes the messages below this sequence. */
     long keepFrom;
 
+    /** The message whose schedule has not ended; 0 if there is none. */
+    long schedule;
+
     /** The newest postings; never empty. */
     SequenceList runs = new SequenceList();
 
@@ -48,6 +51,7 @@ final class SubjectRow extends IndexRow {
         messages = value.number();
         last = value.number();
         keepFrom = value.number();
+        schedule = value.number();
         firstPage = value.number();
         runs = new SequenceList(value);
     }
@@ -93,12 +97,12 @@ final class SubjectRow extends IndexRow {
     @Override
     protected void encode(IndexRowWriter value) {
         value.name(subject).number(id).number(messages).number(last).number(keepFrom);
-        value.number(firstPage);
+        value.number(schedule).number(firstPage);
         runs.encode(value);
     }
 
     @Override
     protected int heapBytes() {
-        return 96 + subject.size() + runs.heapBytes();
+        return 104 + subject.size() + runs.heapBytes();
     }
 }

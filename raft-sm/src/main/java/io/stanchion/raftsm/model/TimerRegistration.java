@@ -61,7 +61,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
             }
         }
         if (expiryNanos != 0 || isMarker || isSchedule) {
-            Timer timer = timers().add(subject.last, storedNanos, expiryNanos, isMarker);
+            Timer timer = timers().add(subject.last, subject.runs.last(), storedNanos, expiryNanos, isMarker);
             if (isSchedule) {
                 timers().beginSchedule(timer, subject, storedNanos);
             }
@@ -77,7 +77,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
     }
 
     private void endScheduleOf(SubjectRow subject) {
-        Timer schedule = subject.messages > 1 ? timers().scheduleOf(subject) : null;
+        Timer schedule = timers().scheduleOf(subject);
         if (schedule != null) {
             timers().endSchedule(schedule, subject);
         }
@@ -93,7 +93,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
             timers().reschedule(schedule, TimerHeaders.parseTime(next), storedNanos);
             return;
         }
-        purge(subject, schedule.sequence);
+        purge(subject, schedule.run, schedule.sequence);
     }
 
     /** A copy that allows roll-ups deletes a schedule together with its origin, although the schedule is an ordinary message here. */
@@ -104,14 +104,14 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
             SubjectRow subject =
                     scheduler.isEmpty() || scheduler.equals(stored.subject) ? null : editor.subject(scheduler);
             if (subject != null) {
-                purge(subject, subject.last);
+                purge(subject, subject.runs.last(), subject.last);
             }
         }
     }
 
     /** Removes one message at once, and leaves the other messages of its subject to the sweep. */
-    private void purge(SubjectRow subject, long sequence) {
-        editor.remove(editor.content().runOf(sequence), sequence);
+    private void purge(SubjectRow subject, long run, long sequence) {
+        editor.remove(editor.content().run(run), sequence);
         if (subject.messages > 0) {
             subject.keepFrom = subject.last + 1;
             stream.sweepLater(editor.oldestRunOf(subject).first(), subject.last);

@@ -29,17 +29,22 @@ final class IndexTable implements IndexStore {
     private final Supplier<Lock> use;
     private final @Nullable Snapshot snapshot;
 
+    /** Has the snapshot, if there is one. */
+    private final @Nullable ReadOptions lookups;
+
     /** The rows at one moment. It keeps the database open, and its replaced rows on disk: close it soon. */
     final class ReadView implements AutoCloseable {
         private final Lock open = use.get();
         private final Snapshot moment = rocks.getSnapshot();
+        private final ReadOptions atMoment = new ReadOptions().setSnapshot(moment);
 
         IndexStore rows() {
-            return new IndexTable(rocks, family, codec, use, moment);
+            return new IndexTable(rocks, family, codec, use, moment, atMoment);
         }
 
         @Override
         public void close() {
+            atMoment.close();
             rocks.releaseSnapshot(moment);
             open.unlock();
         }
@@ -47,7 +52,7 @@ final class IndexTable implements IndexStore {
 
     /** @param use keeps the database open until the returned lock is unlocked */
     IndexTable(RocksDB rocks, ColumnFamilyHandle family, StorageCodec codec, Supplier<Lock> use) {
-        this(rocks, family, codec, use, null);
+        this(rocks, family, codec, use, null, null);
     }
 
     private IndexTable(
@@ -55,12 +60,14 @@ final class IndexTable implements IndexStore {
             ColumnFamilyHandle family,
             StorageCodec codec,
             Supplier<Lock> use,
-            @Nullable Snapshot snapshot) {
+            @Nullable Snapshot snapshot,
+            @Nullable ReadOptions lookups) {
         this.rocks = rocks;
         this.family = family;
         this.codec = codec;
         this.use = use;
         this.snapshot = snapshot;
+        this.lookups = lookups;
     }
 
     public ColumnFamilyHandle family() {
@@ -94,18 +101,12 @@ final class IndexTable implements IndexStore {
     public @Nullable ByteString get(IndexKey key) {
         Lock open = use.get();
         try {
-            byte[] value = snapshot == null ? rocks.get(family, key.bytes()) : getAtSnapshot(key);
+            byte[] value = lookups == null ? rocks.get(family, key.bytes()) : rocks.get(family, lookups, key.bytes());
             return value == null ? null : codec.readIndexValue(key.bytes(), value);
         } catch (RocksDBException e) {
             throw ReadFailureClassifier.unchecked("can't read the index of streams", e);
         } finally {
             open.unlock();
-        }
-    }
-
-    private byte @Nullable [] getAtSnapshot(IndexKey key) throws RocksDBException {
-        try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
-            return rocks.get(family, options, key.bytes());
         }
     }
 

@@ -1,12 +1,14 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.Arrays;
 
 /** Decodes what a {@link IndexRowWriter} has written. The store has verified the checksum of the value. */
 public final class IndexRowReader {
     private final byte[] value;
     private int position;
+    private byte[] previousName = IndexRowWriter.NO_NAME;
 
     IndexRowReader(ByteString value) {
         this(value.toByteArray());
@@ -36,9 +38,16 @@ public final class IndexRowReader {
     }
 
     public ByteString name() {
-        int length = smallNumber();
-        position += length;
-        return ByteString.copyFrom(value, position - length, length);
+        int prefix = previousName.length == 0 ? 0 : smallNumber();
+        int suffix = previousName.length == 0 ? 0 : smallNumber();
+        int own = smallNumber();
+        byte[] name = new byte[prefix + own + suffix];
+        System.arraycopy(previousName, 0, name, 0, prefix);
+        System.arraycopy(value, position, name, prefix, own);
+        System.arraycopy(previousName, previousName.length - suffix, name, prefix + own, suffix);
+        position += own;
+        previousName = name;
+        return UnsafeByteOperations.unsafeWrap(name);
     }
 
     int position() {

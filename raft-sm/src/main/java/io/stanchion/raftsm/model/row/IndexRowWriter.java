@@ -6,22 +6,48 @@ import java.util.Arrays;
 
 /** Encodes the value of an {@link IndexRow} as a series of varints and names. */
 public final class IndexRowWriter {
+    static final byte[] NO_NAME = {};
+
     private byte[] buffer = new byte[256];
     private int length;
+
+    /** The last name of this value; empty if there is none. */
+    private byte[] previous = NO_NAME;
 
     IndexRowWriter() {}
 
     public IndexRowWriter number(long value) {
-        reserve(Varints.BYTES_MAX);
-        length = Varints.write(value, buffer, length);
+        if (value >>> 7 == 0 && length < buffer.length) {
+            buffer[length++] = (byte) value;
+        } else {
+            reserve(Varints.BYTES_MAX);
+            length = Varints.write(value, buffer, length);
+        }
         return this;
     }
 
+    /**
+     * Leaves out the prefix and the suffix that the name shares with the previous name. After {@code user.17.state}, {@code user.18.state} takes
+     * 4 bytes. That matters because each update of a key writes the other subjects of its run again.
+     */
     public IndexRowWriter name(ByteString name) {
-        number(name.size());
-        reserve(name.size());
-        name.copyTo(buffer, length);
-        length += name.size();
+        byte[] next = name.toByteArray();
+        int sharedMax = Math.min(previous.length, next.length);
+        int mismatch = Arrays.mismatch(previous, next);
+        int prefix = mismatch < 0 ? sharedMax : mismatch;
+        int suffix = 0;
+        while (prefix + suffix < sharedMax
+                && previous[previous.length - 1 - suffix] == next[next.length - 1 - suffix]) {
+            suffix++;
+        }
+        if (previous.length > 0) {
+            number(prefix).number(suffix);
+        }
+        int own = next.length - prefix - suffix;
+        number(own).reserve(own);
+        System.arraycopy(next, prefix, buffer, length, own);
+        length += own;
+        previous = next;
         return this;
     }
 
@@ -42,6 +68,7 @@ public final class IndexRowWriter {
     ByteString finish() {
         ByteString value = ByteString.copyFrom(buffer, 0, length);
         length = 0;
+        previous = NO_NAME;
         return value;
     }
 }

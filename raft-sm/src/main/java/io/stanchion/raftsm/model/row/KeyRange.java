@@ -15,6 +15,10 @@ record KeyRange(IndexKey from, IndexKey to, Order order) {
         return order == Order.ASCENDING;
     }
 
+    boolean endsBefore(IndexKey key) {
+        return isAscending() ? key.compareTo(to) >= 0 : key.compareTo(from) < 0;
+    }
+
     /** The beginning of this range, up to and including one of its keys. */
     KeyRange through(IndexKey last) {
         return until(isAscending() ? last.successor() : last);

@@ -170,8 +170,21 @@ public final class StreamRowCache {
     public void add(IndexRow row) {
         cache.put(row.key, row);
         sparse.onAdded(row.key);
-        undrained.add(row.key);
+        undrained.add(row.key, ByteString.EMPTY); // the commit sets the value
         changed(row);
+    }
+
+    /** Adds a row whose key does not exist, and that is only read with {@link #scan}. It takes no room in the cache. */
+    public void addImmutable(IndexRow row) {
+        sparse.onAdded(row.key);
+        undrained.add(row.key, encode(row));
+    }
+
+    /** Removes a row of {@link #addImmutable} without reading it. The caller builds a new object with the same content. */
+    public void removeImmutable(IndexRow equal) {
+        equal.encode(writer);
+        equal.counted = fingerprintOf(equal.key, writer.finish());
+        remove(equal);
     }
 
     public void changed(IndexRow row) {

@@ -1,40 +1,38 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.raftsm.model.row.SortedChanges.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of the index that the store may not have written yet. Reads see them on top of the rows below. Not thread-safe. */
 final class WriteBuffer implements IndexStore {
-    /** The nodes of the map and the set, the change, and the objects and arrays of its key and value. */
-    private static final int CHANGE_OVERHEAD_BYTES = 192;
+    /** The node of the map, the change, and the objects and arrays of its key and value. */
+    private static final int CHANGE_OVERHEAD_BYTES = 184;
 
     private static final int PAGE_ROWS_MAX = 4_096;
 
+    /** Searching a tree is slow, so usually only the first change of a row does it. Empty in a {@link #copy}. */
     private final Map<IndexKey, Change> changes = new LinkedHashMap<>();
 
-    /** The keys of the changes that a scan must find. Searching a tree is slow, so only the first change of a row does it. */
-    private final NavigableSet<IndexKey> sortedKeys = new TreeSet<>();
+    // Each change is in one of these two.
+    private final SortedChanges sorted;
+    private final List<Change> unsorted = new ArrayList<>();
 
     private IndexStore below;
     private long bytes;
 
-    /**
-     * @param value null deletes the row
-     * @param isNew there is no such row below, so deleting it needs no tombstone
-     */
-    private record Change(@Nullable ByteString value, boolean isNew) {}
-
     WriteBuffer(IndexStore below) {
+        this(below, new SortedChanges());
+    }
+
+    private WriteBuffer(IndexStore below, SortedChanges sorted) {
         this.below = below;
+        this.sorted = sorted;
     }
 
     /** @param written has all rows that were below this buffer */
@@ -44,90 +42,99 @@ final class WriteBuffer implements IndexStore {
 
     /** The heap that the changes take, approximately. */
     long bytes() {
-        return bytes;
+        return bytes + sorted.bytes();
     }
 
-    /** Adds a row that does not exist. Its value follows with {@link #put}. */
-    void add(IndexKey key) {
-        set(key, new Change(ByteString.EMPTY, !changes.containsKey(key)));
+    /** Adds a row that does not exist. */
+    void add(IndexKey key, ByteString value) {
+        Change deletion = changes.get(key);
+        if (deletion == null) {
+            sorted.put(register(new Change(key, value, true)));
+        } else {
+            set(key, deletion, value);
+        }
     }
 
     void put(IndexKey key, ByteString value) {
-        set(key, new Change(value, isNew(key)));
+        set(key, changes.get(key), value);
     }
 
     /** For a space whose rows are only read with {@link #get}, and never deleted one by one. Scans and copies do not see the row. */
     void putUnsorted(IndexKey key, ByteString value) {
-        replace(key, new Change(value, false));
+        Change previous = changes.get(key);
+        if (previous == null) {
+            unsorted.add(register(new Change(key, value, false)));
+        } else {
+            modify(previous, value);
+        }
     }
 
     void delete(IndexKey key) {
-        if (isNew(key)) {
-            bytes -= bytesOf(key, changes.remove(key));
-            sortedKeys.remove(key);
+        Change previous = changes.get(key);
+        if (previous != null && previous.isNew) {
+            forget(previous);
         } else {
-            set(key, new Change(null, false));
+            set(key, previous, null);
         }
     }
 
-    private boolean isNew(IndexKey key) {
-        Change change = changes.get(key);
-        return change != null && change.isNew;
-    }
-
-    private void set(IndexKey key, Change change) {
-        if (replace(key, change) == null) {
-            sortedKeys.add(key);
+    private void set(IndexKey key, @Nullable Change previous, @Nullable ByteString value) {
+        if (previous == null || sorted.isShared(previous)) {
+            sorted.put(register(new Change(key, value, previous != null && previous.isNew)));
+        } else {
+            modify(previous, value);
         }
     }
 
-    /** Returns the previous change of the row. */
-    private @Nullable Change replace(IndexKey key, Change change) {
-        Change previous = changes.put(key, change);
-        bytes += bytesOf(key, change) - bytesOf(key, previous);
-        return previous;
+    private Change register(Change change) {
+        bytes += bytesOf(change) - bytesOf(changes.put(change.key, change));
+        return change;
     }
 
-    private static long bytesOf(IndexKey key, @Nullable Change change) {
+    private void modify(Change change, @Nullable ByteString value) {
+        bytes -= bytesOf(change);
+        change.value = value;
+        bytes += bytesOf(change);
+    }
+
+    private void forget(Change change) {
+        bytes -= bytesOf(changes.remove(change.key));
+        sorted.remove(change.key);
+    }
+
+    private static long bytesOf(@Nullable Change change) {
         if (change == null) {
             return 0;
         }
         ByteString value = change.value;
-        return CHANGE_OVERHEAD_BYTES + key.bytes().length + (value == null ? 0L : value.size());
+        return CHANGE_OVERHEAD_BYTES + change.key.bytes().length + (value == null ? 0L : value.size());
     }
 
     /** Unsorted rows remain. The store deletes them with their space. */
     void discard(IndexSpace space) {
-        Set<IndexKey> discarded = keysOf(space);
-        discarded.forEach(key -> bytes -= bytesOf(key, changes.remove(key)));
-        discarded.clear();
+        sorted.first(keysOf(space), Integer.MAX_VALUE).forEach(this::forget);
     }
 
-    /** Copies the changes of one space, on top of other rows. */
-    WriteBuffer copy(IndexSpace space, IndexStore otherBelow) {
-        WriteBuffer copy = new WriteBuffer(otherBelow);
-        copy.sortedKeys.addAll(keysOf(space));
-        copy.sortedKeys.forEach(key -> copy.changes.put(key, changeOf(key)));
-        return copy;
+    /** The present changes of one space, on top of other rows. Another thread may read the result. */
+    IndexStore copy(IndexSpace space, IndexStore otherBelow) {
+        return new WriteBuffer(otherBelow, sorted.copy(keysOf(space)));
     }
 
-    private Change changeOf(IndexKey sortedKey) {
-        return Objects.requireNonNull(changes.get(sortedKey));
+    private static KeyRange keysOf(IndexSpace space) {
+        return new KeyRange(IndexKey.startOf(space.id()), IndexKey.startOf(space.id() + 1), Order.DESCENDING);
     }
 
-    private Set<IndexKey> keysOf(IndexSpace space) {
-        return sortedKeys.subSet(IndexKey.startOf(space.id()), IndexKey.startOf(space.id() + 1));
-    }
-
+    /** Sorted as far as the order is known, because the store inserts neighboring keys faster. */
     List<Entry> entries() {
         List<Entry> entries = new ArrayList<>(changes.size());
-        changes.forEach((key, change) -> entries.add(new Entry(key, change.value)));
+        sorted.forEach(change -> entries.add(new Entry(change.key, change.value)));
+        unsorted.forEach(change -> entries.add(new Entry(change.key, change.value)));
         return entries;
     }
 
     @Override
     public @Nullable ByteString get(IndexKey key) {
-        Change change = changes.get(key);
+        Change change = changes.isEmpty() ? sorted.get(key) : changes.get(key);
         return change == null ? below.get(key) : change.value;
     }
 
@@ -142,30 +149,33 @@ final class WriteBuffer implements IndexStore {
         for (int pageRows = max;
                 !rest.isEmpty() && found.size() < max;
                 pageRows = Math.min(PAGE_ROWS_MAX, 4 * pageRows)) {
-            KeyRange part = throughChanges(rest, pageRows);
+            List<Change> changed = sorted.first(rest, pageRows);
+            if (changed.isEmpty() && found.isEmpty()) {
+                return below.scan(rest.from(), rest.to(), order, max, onDeleted);
+            }
+            KeyRange part = changed.size() < pageRows ? rest : rest.through(changed.get(pageRows - 1).key);
             List<Entry> page = below.scan(part.from(), part.to(), order, pageRows, onDeleted);
             part = part.coveredBy(page, pageRows);
-            merge(page, part, found, max, onDeleted);
+            merge(page, changed, part, found, max, onDeleted);
             rest = rest.after(part);
         }
         return found;
     }
 
-    /** The beginning of a range, with at most this many changes. */
-    private KeyRange throughChanges(KeyRange range, int count) {
-        int left = count;
-        for (IndexKey key : range.select(sortedKeys)) {
-            if (--left == 0) {
-                return range.through(key);
-            }
-        }
-        return range;
-    }
-
-    private void merge(List<Entry> page, KeyRange range, List<Entry> found, int max, LongConsumer onDeleted) {
+    private static void merge(
+            List<Entry> page,
+            List<Change> changed,
+            KeyRange range,
+            List<Entry> found,
+            int max,
+            LongConsumer onDeleted) {
         int sign = range.isAscending() ? 1 : -1;
         int next = 0;
-        for (IndexKey key : range.select(sortedKeys)) {
+        for (Change change : changed) {
+            IndexKey key = change.key;
+            if (range.endsBefore(key)) {
+                break;
+            }
             while (next < page.size() && sign * page.get(next).key().compareTo(key) <= 0) {
                 Entry stored = page.get(next++);
                 if (found.size() < max && !stored.key().equals(key)) {
@@ -175,7 +185,7 @@ final class WriteBuffer implements IndexStore {
             if (found.size() == max) {
                 return;
             }
-            ByteString value = changeOf(key).value;
+            ByteString value = change.value;
             if (value != null) {
                 found.add(new Entry(key, value));
             } else {

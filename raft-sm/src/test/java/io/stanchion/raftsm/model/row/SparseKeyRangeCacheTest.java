@@ -39,7 +39,7 @@ class SparseKeyRangeCacheTest {
                 rows.delete(next);
                 sparse.onRemoved(next);
             } else if (existing.add(key)) {
-                rows.add(key);
+                rows.add(key, ByteString.EMPTY);
                 sparse.onAdded(key);
             }
             long from = random.nextInt(KEYS);
