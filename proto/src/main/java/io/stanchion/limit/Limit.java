@@ -60,13 +60,14 @@ public enum Limit {
     UNAPPLIED_ENTRIES(Action.PAUSES),
     DISK_FREE_MIN(Action.REFUSES),
     MAX_MEMORY(Action.REFUSES),
-    PENDING_MEMORY(Action.PAUSES),
+    PENDING_MEMORY(Action.STOPS),
     SCATTERED_ACKS(Action.DROPS),
     UNCOMMITTED_ACKS(Action.DROPS),
 
     // NATS Streaming
     MAX_CHANNELS(Action.REFUSES),
     MAX_SUBS(Action.REFUSES),
+    MAX_IN_FLIGHT(Action.PAUSES),
     STREAMING_SESSIONS(Action.REFUSES),
     HELD_REQUESTS(Action.REFUSES),
     EXTERNAL_INPUT(Action.DROPS),
@@ -74,7 +75,10 @@ public enum Limit {
     // JetStream
     JETSTREAM_QUOTA(Action.REFUSES),
     STREAM_FULL(Action.REFUSES),
+    MAX_ACK_PENDING(Action.PAUSES),
+    KEY_LOOK_AHEAD(Action.STOPS),
     JETSTREAM_MEMORY(Action.REFUSES),
+    ACK_BACKLOG(Action.PAUSES),
     API_BACKLOG(Action.PAUSES),
     API_COMMANDS(Action.PAUSES),
     QUERY_BACKLOG(Action.PAUSES),
@@ -101,6 +105,8 @@ public enum Limit {
     /** What a limit does to the work that exceeds it. */
     public enum Action {
         PAUSES,
+        /** Unlike a pause, this may last until an operator acts. */
+        STOPS,
         DROPS,
         REFUSES,
         CLOSES

@@ -2,6 +2,7 @@ package io.stanchion.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.BeginTermProto;
@@ -35,6 +36,7 @@ import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
@@ -82,6 +84,9 @@ public final class JetStreamLeader implements JetStreamSink {
     boolean areQueriesAwaited = true;
     public int reaches;
     public int urgentReports;
+
+    /** The limits that have stopped a consumer, unless the caller has made the dispatchers. */
+    List<Limit> stops = List.of();
 
     /** The latest prefetch buffer. */
     @Nullable
@@ -170,11 +175,13 @@ public final class JetStreamLeader implements JetStreamSink {
 
     /** @param forwarded the deliveries of earlier leaders that the surviving nodes remember */
     public JetStreamLeader(StreamLog log, Consumer<Sent> clients, Map<String, ForwardedReport> forwarded) {
-        this(
-                log,
-                clients,
-                new Dispatchers(log.term, () -> log.nowNanos, new NoSubscribers(), DeliveryLimit.NONE),
-                forwarded);
+        this(log, clients, new NoSubscribers(), forwarded);
+    }
+
+    private JetStreamLeader(
+            StreamLog log, Consumer<Sent> clients, NoSubscribers sink, Map<String, ForwardedReport> forwarded) {
+        this(log, clients, new Dispatchers(log.term, () -> log.nowNanos, sink, DeliveryLimit.NONE), forwarded);
+        stops = sink.stops;
     }
 
     /** @param dispatchers of that term, which have not begun */
@@ -619,6 +626,13 @@ public final class JetStreamLeader implements JetStreamSink {
 
     /** JetStream never uses the path of NATS Streaming. */
     private static final class NoSubscribers implements DeliverySink {
+        final List<Limit> stops = new ArrayList<>();
+
+        @Override
+        public void onStopped(ConsumerState consumer, Limit limit) {
+            stops.add(limit);
+        }
+
         @Override
         public void deliver(Delivery delivery) {
             throw new AssertionError(delivery);

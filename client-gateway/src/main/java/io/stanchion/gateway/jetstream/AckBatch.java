@@ -14,6 +14,8 @@ import io.stanchion.proto.jetstream.LeaderReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The acks of one user for one consumer that an event loop has read in its current iteration. They go to the leader as one request. Owned by
@@ -56,6 +58,9 @@ final class AckBatch {
     private long[] plain = new long[4];
     private int plainCount;
     private boolean isDelayed;
+
+    /** Null for MQTT, whose window bounds its acks. */
+    private @Nullable AckBacklog backlog;
 
     private record Answer(ReplyAddress replyTo, Subject ackSubject, long sequence) {}
 
@@ -155,6 +160,10 @@ final class AckBatch {
         return !release.isLow();
     }
 
+    void countIn(AckBacklog ofStream) {
+        backlog = ofStream;
+    }
+
     void addPlain(long sequence) {
         if (plainCount == plain.length) {
             plain = Arrays.copyOf(plain, 2 * plainCount);
@@ -191,12 +200,19 @@ final class AckBatch {
         if (!answers.isEmpty() && request.getAcksCount() == 0) {
             request.addAcks(ConsumerAck.getDefaultInstance()); // makes the leader commit at once
         }
+        AckBacklog counted = backlog;
+        int acks = request.getAckedCount() / 2 + request.getAcksCount();
+        Consumer<LeaderReply> onReply = answers.isEmpty() ? reply -> {} : this::answer;
+        if (counted != null) {
+            counted.add(acks);
+            onReply = onReply.andThen(reply -> counted.add(-acks));
+        }
         context.leader()
                 .call(
                         context.newRequest(login)
                                 .setConsumer(request.setStream(stream).setConsumer(consumer))
                                 .build(),
-                        answers.isEmpty() ? reply -> {} : this::answer);
+                        onReply);
     }
 
     private void answer(LeaderReply reply) {

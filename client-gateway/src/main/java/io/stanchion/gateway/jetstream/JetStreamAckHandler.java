@@ -3,6 +3,7 @@ package io.stanchion.gateway.jetstream;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.service.Caller;
 import io.stanchion.gateway.service.DecodedNameCache;
 import io.stanchion.proto.GoDuration;
@@ -36,6 +37,7 @@ final class JetStreamAckHandler {
     private final PullRequestHandler pulls;
     private final String stream;
     private final int consumerStart;
+    private final AckBacklog backlog = new AckBacklog();
     private final DecodedNameCache<String> names =
             new DecodedNameCache<>(CACHED_NAMES, bytes -> new String(bytes, StandardCharsets.UTF_8));
 
@@ -58,6 +60,8 @@ final class JetStreamAckHandler {
         }
         String consumer = names.find(subject.array(), consumerStart, consumerEnd - consumerStart);
         AckBatch batch = AckBatch.of(context, responses, stream, consumer, Objects.requireNonNull(ack.sender()));
+        batch.countIn(backlog);
+        Backpressure.onAdded(backlog, subject.length());
         String body = isPlain(ack) ? PLAIN : new String(RequestFields.smallBodyOf(ack), StandardCharsets.UTF_8);
         boolean isNext = body.startsWith(NEXT);
         boolean isDone = isNext || body.equals(PLAIN) || body.equals("+OK");

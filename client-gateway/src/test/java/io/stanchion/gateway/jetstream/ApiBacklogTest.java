@@ -10,6 +10,7 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ResumableTaskQueue;
 import io.stanchion.gateway.core.flow.TimeSliceScheduler;
 import io.stanchion.limit.Limit;
+import io.stanchion.proto.jetstream.LeaderReply;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,5 +61,24 @@ class ApiBacklogTest {
         });
 
         assertThat(js.service.requests()).isEqualTo(READ_OF_A_FLOOD + count);
+    }
+
+    @Test
+    void shouldPauseAFloodOfNaksUntilTheLeaderAnswers() {
+        js.onStream("S", "s.*");
+        ResumableTaskQueue input = new ResumableTaskQueue(share, CLIENT);
+        for (int i = 0; i < 20_000; i++) {
+            input.execute(
+                    () -> js.send(JetStreamFixture.ROOT, "$JS.ACK.S.C.1.7.7.1755000000000000000.0", null, "", "-NAK"));
+        }
+        assertThat(js.calls.size()).isBetween(16_384, 19_000);
+
+        while (!js.awaitingLeader.isEmpty()) {
+            js.replied(LeaderReply.newBuilder());
+        }
+        loop.advanceTimeBy(1, TimeUnit.SECONDS);
+        loop.runPendingTasks();
+
+        assertThat(js.calls.size()).isEqualTo(20_000);
     }
 }

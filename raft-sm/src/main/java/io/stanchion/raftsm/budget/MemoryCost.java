@@ -58,11 +58,19 @@ public final class MemoryCost {
     /** Its row with three indexes, and the store's entry for its chunks. */
     private static final int LARGE_MESSAGE_BYTES = 900;
 
-    /**
-     * A range is held in the model, in the leader's dispatcher and its indexes, and in the queue of unsent deliveries. If it is far from
-     * other ranges, it also has a row of its own.
-     */
+    /** The unit in which the objects beside pending messages are charged, such as the key of a message. No pending range costs more. */
     private static final int RANGE_BYTES = 768;
+
+    /** Unless its consumer is compact, a range may be decoded in the model and on the leader, and wait in the queue of unsent deliveries. */
+    private static final int PENDING_RANGE_BYTES = 320;
+
+    /** An encoded message with its part of a page: in the model, in a row, and on the leader with its indexes and its first delivery. */
+    private static final int COMPACT_BYTES = 32;
+
+    /** One page of each of those copies is decoded. */
+    private static final int DECODED_WEIGHT_MAX = 128;
+
+    private static final int DECODED_BYTES = 224;
 
     /** A name is in the model, in a row that is read or written, and in a subject or a page of monitoring. */
     private static final int ASCII_CHAR_BYTES = 3;
@@ -148,9 +156,19 @@ public final class MemoryCost {
         return LARGE_MESSAGE_BYTES + ofText(user);
     }
 
-    /** Of pending messages. */
+    /** Of the pending messages of a consumer that is not compact. */
+    public static long ofPendingRanges(int ranges) {
+        return (long) PENDING_RANGE_BYTES * ranges;
+    }
+
+    /** An upper bound for pending ranges of any consumer, and the cost of other objects that count as ranges. */
     public static long ofRanges(int ranges) {
         return (long) RANGE_BYTES * ranges;
+    }
+
+    /** @param weight 1 for each range of one message, and 2 for each longer range */
+    static long ofCompactRanges(int weight) {
+        return (long) COMPACT_BYTES * weight + (long) DECODED_BYTES * Math.min(weight, DECODED_WEIGHT_MAX);
     }
 
     /** A list of sequences in a row, with its copies in the model and on the leader. */

@@ -40,7 +40,7 @@ final class AckHistory {
      * are exhausted.
      */
     void restore(PushMember member, long nowNanos) {
-        long deadline = member.index.earliestDeadline();
+        long deadline = member.pending.earliestDeadline();
         idleSinceNanos = deadline == PendingMessages.EXHAUSTED ? nowNanos : deadline - member.state.ackWaitNanos();
         isIdle = member.pending.isEmpty();
     }

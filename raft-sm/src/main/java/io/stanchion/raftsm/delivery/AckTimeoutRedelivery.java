@@ -32,7 +32,7 @@ final class AckTimeoutRedelivery {
         if (holder.hasFailedHeartbeat() && consumer.group == null) {
             return; // a plain subscription waits for the next heartbeat; a group tries any member
         }
-        List<PendingMessages.Range> due = holder.index.due(nowNanos, rangesPerTurn(consumer));
+        List<PendingMessages.Range> due = holder.pending.due(nowNanos, rangesPerTurn(consumer));
         List<PendingMessages.Range> overdue = consumer.attempts.countEnded(holder, due);
         if (consumer.group != null && !overdue.isEmpty()) {
             consumer.group.recall(holder);

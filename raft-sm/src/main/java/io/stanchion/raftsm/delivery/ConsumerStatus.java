@@ -21,6 +21,7 @@ public record ConsumerStatus(
         long oldestUnsettled,
         long unsettled,
         boolean isPaused,
+        boolean isPendingMemoryFull,
         List<MemberStatus> members) {
     /** The number of members that one step reads. Takes well below a millisecond. */
     private static final int MEMBERS_PER_STEP = 500;
@@ -63,6 +64,7 @@ public record ConsumerStatus(
                 Math.max(oldest, channel.first),
                 channel.last + 1 - next - channel.deleted.from(next).size() + pending,
                 consumer.isPaused(),
+                consumer.rangeLimits.available() <= 0 && consumer.hasUndelivered(),
                 PushMember.allOf(consumer).stream().map(MemberStatus::of).toList());
     }
 
@@ -80,6 +82,7 @@ public record ConsumerStatus(
                 Math.max(oldestUnsettled, first),
                 Math.min(unsettled + unheard, last - first + 1),
                 isPaused,
+                isPendingMemoryFull,
                 members);
     }
 }

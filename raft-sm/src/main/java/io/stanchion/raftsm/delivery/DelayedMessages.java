@@ -69,7 +69,7 @@ public final class DelayedMessages {
         for (Range range = member.pending.atOrAfter(changed.first());
                 range != null && range.first() <= changed.last();
                 range = member.pending.atOrAfter(range.last() + 1)) {
-            member.consumer.changes.add(range.first(), range.last());
+            member.consumer.changes.onChanged(range.first(), range.last());
             dirty.add(member.consumer);
         }
     }

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
-import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.limit.Limit;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
 
 /** The leader's side of the {@link Dispatchers}, which call it synchronously on their owner's thread. */
 public interface DeliverySink {
@@ -56,8 +57,8 @@ public interface DeliverySink {
      */
     default void onAcksIgnored(long messages) {}
 
-    /** A consumer has no memory for further pending messages, so its deliveries pause. */
-    default void onPendingMemoryFull(BudgetOwner owner) {}
+    /** A limit has begun to keep new messages from a consumer. */
+    default void onStopped(ConsumerState consumer, Limit limit) {}
 
     /**
      * Schedules {@link Dispatchers#expire} for this subscription, in Unix nanoseconds of the log clock. An earlier

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * The consumers of one term whose changes are not reported to the log yet. The {@link Dispatchers} add a consumer
@@ -37,6 +38,9 @@ public final class DirtyConsumers {
     /** Consumers that may have exhausted messages, and have reported them as pending. */
     private final Set<Dispatcher> withExhausted = new LinkedHashSet<>();
 
+    /** The consumers whose last report had no room for all their changes. */
+    private final Map<Dispatcher, Backlog> backlogs = new LinkedHashMap<>();
+
     private final Set<Long> withPausedDeadLetters = new HashSet<>();
 
     private boolean isBlockedOnReservation;
@@ -52,6 +56,9 @@ public final class DirtyConsumers {
             return since.values().iterator().next() - 1;
         }
     }
+
+    /** The changes up to {@code reportedUntil} are in reports. At the end of the present pass, those up to {@code passUntil} will be. */
+    private record Backlog(long reportedUntil, long passUntil) {}
 
     DirtyConsumers(long term, ConsumerIsolation isolation) {
         this.isolation = isolation;
@@ -89,6 +96,7 @@ public final class DirtyConsumers {
             consumers.since.remove(consumer);
             return consumers.since.isEmpty() ? null : consumers;
         });
+        backlogs.remove(consumer);
         overReserved.remove(consumer);
         withExhausted.remove(consumer);
     }
@@ -110,8 +118,9 @@ public final class DirtyConsumers {
 
     /** All changes up to this number are in a report. */
     public long reportedUntil() {
-        return unreported.values().stream()
-                .mapToLong(Unreported::reportedUntil)
+        return LongStream.concat(
+                        unreported.values().stream().mapToLong(Unreported::reportedUntil),
+                        backlogs.values().stream().mapToLong(Backlog::reportedUntil))
                 .min()
                 .orElse(lastChange);
     }
@@ -126,7 +135,13 @@ public final class DirtyConsumers {
 
     private long reportedUnder(String account) {
         Unreported consumers = unreported.get(account);
-        return consumers == null ? lastChange : consumers.reportedUntil();
+        long until = consumers == null ? lastChange : consumers.reportedUntil();
+        for (Map.Entry<Dispatcher, Backlog> backlog : backlogs.entrySet()) {
+            if (backlog.getKey().account().equals(account)) {
+                until = Math.min(until, backlog.getValue().reportedUntil);
+            }
+        }
+        return until;
     }
 
     /**
@@ -147,6 +162,7 @@ public final class DirtyConsumers {
                 unreported.put(account, consumers);
             }
         }
+        backlogs.keySet().forEach(this::addUrgent); // behind the other consumers of their accounts
         return report.build();
     }
 
@@ -158,10 +174,20 @@ public final class DirtyConsumers {
             int index = report.getConsumersCount();
             if (isolation.run(consumer.id(), () -> report.addConsumers(progressOf(consumer)))) {
                 bytes += report.getConsumers(index).getSerializedSize();
+                updateBacklog(consumer, consumers.reportedUntil());
             }
             all.remove();
         }
         return bytes;
+    }
+
+    private void updateBacklog(Dispatcher consumer, long reportedBefore) {
+        Backlog known = backlogs.remove(consumer);
+        if (consumer.changes.hasBacklog()) {
+            Backlog backlog = known == null ? new Backlog(reportedBefore, lastChange) : known;
+            backlogs.put(
+                    consumer, consumer.changes.isPassComplete() ? new Backlog(backlog.passUntil, lastChange) : backlog);
+        }
     }
 
     private ConsumerProgress progressOf(Dispatcher consumer) {

@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.proto.command.ConsumerProgress;
 import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
@@ -71,6 +72,9 @@ final class Dispatcher {
 
     private long lastSent;
 
+    /** The position at which full windows were last reported. */
+    private long stalledAt;
+
     /** The run length of a distribution that continues in another turn; otherwise 0. */
     private long unfinishedRun;
 
@@ -101,7 +105,7 @@ final class Dispatcher {
         this.attempts = new FailedDeliveryCounter(term, sink, () -> limit.deliveriesMax(channel.name, durable, queue));
         this.exhausted = new ExhaustedMessages(this, durable, queue);
         this.deadLetters = exhausted;
-        this.rangeLimits = new PendingRangeLimiter(charge, sink);
+        this.rangeLimits = new PendingRangeLimiter(charge, () -> sink.onStopped(this.state, Limit.PENDING_MEMORY));
         this.prefetch = new SubscriberPrefetch(this, sink);
         this.group = state.isQueueGroup() ? new GroupPrefetch(this, sink, logNanos) : null;
         this.lastSent = state.lastSent();
@@ -205,6 +209,24 @@ final class Dispatcher {
                 && nextNew() <= channel.last
                 && rangeLimits.available() > 0
                 && EligibleMembers.among(members).membersWithCredit > 0;
+    }
+
+    /** Whether messages wait that were never delivered. */
+    boolean hasUndelivered() {
+        return nextNew() <= channel.last
+                || (group != null && group.undelivered().ranges() > 0);
+    }
+
+    /** Called at a member's ack deadline. A full window is normal, so it is reported only after a whole ack wait without an ack, and once. */
+    void reportIfStalled(PushMember member) {
+        if (stalledAt != lastSent
+                && member.freeSlots() <= 0
+                && nowNanos() - member.acks.idleSinceNanos() >= member.state.ackWaitNanos()
+                && credit() == 0
+                && hasUndelivered()) {
+            stalledAt = lastSent;
+            sink.onStopped(state, Limit.MAX_IN_FLIGHT);
+        }
     }
 
     /** A member {@link #isBlockedOnReservation} now. */

@@ -521,6 +521,7 @@ public final class Dispatchers {
         if (member.isStarted() && (!member.pending.isEmpty() || member.hasPrefetched())) {
             Dispatcher consumer = member.consumer;
             consumer.dropTrimmed();
+            consumer.reportIfStalled(member);
             AckTimeoutRedelivery.redeliver(member, logNanos.getAsLong(), sink);
             dirtyConsumers.add(consumer);
             deliverNew(consumer);

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
 import java.util.List;
 
 /**
@@ -42,7 +43,7 @@ final class ExhaustedMessages implements DeadLetterSource {
         boolean hasChanged = consumer.dropTrimmed();
         hasAny = false;
         for (Member member : consumer.members()) {
-            PendingMessages.Range range = member.index.exhaustedAfter(0);
+            PendingMessages.Range range = member.pending.next(Kind.EXHAUSTED, 0);
             while (range != null && !(hasAny && listed.size() >= max)) {
                 if (consumer.attempts.areExhausted(range)) {
                     hasAny = true;
@@ -51,7 +52,7 @@ final class ExhaustedMessages implements DeadLetterSource {
                     redeliver(member, range);
                     hasChanged = true;
                 }
-                range = member.index.exhaustedAfter(range.last());
+                range = member.pending.next(Kind.EXHAUSTED, range.last());
             }
         }
         return hasChanged;

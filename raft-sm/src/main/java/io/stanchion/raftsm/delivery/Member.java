@@ -13,13 +13,11 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class Member permits PushMember, PullMember {
     final Dispatcher consumer;
     final PendingMessages pending;
-    final PendingIndex index;
 
     /** @param restored its pending messages in the replicated state */
     Member(Dispatcher consumer, List<Range> restored) {
         this.consumer = consumer;
-        this.index = new PendingIndex(consumer.rangeLimits.charge, consumer.changes);
-        this.pending = new PendingMessages(index);
+        this.pending = new PendingMessages(consumer.rangeLimits.charge, consumer.changes);
         restored.forEach(pending::restore);
     }
 
@@ -67,7 +65,7 @@ abstract sealed class Member permits PushMember, PullMember {
 
     /** Adds the pending messages that a report covers to the report. */
     void addTo(ConsumerProgress.Builder report, SequenceRanges covered) {
-        List<Long> numbers = RangeCodec.encode(asReported(pending.rangesBeginningIn(covered)));
+        List<Long> numbers = RangeCodec.encode(asReported(pending.within(covered)));
         if (!numbers.isEmpty()) {
             report.addMembers(MemberProgress.newBuilder().setSubscription(id()).addAllPending(numbers));
         }

@@ -34,7 +34,7 @@ public record MemberStatus(
         boolean isKnownFromStart) {
 
     static MemberStatus of(PushMember member) {
-        PendingMessages.Range worst = member.index.mostRedelivered();
+        PendingMessages.Range worst = member.pending.mostRedelivered();
         return new MemberStatus(
                 member.id(),
                 member.state.isOnline(),
@@ -43,10 +43,10 @@ public record MemberStatus(
                 member.state.maxInFlight(),
                 member.pending.size(),
                 member.acks.idleSinceNanos(),
-                member.index.redeliveredMessages(),
+                member.pending.redeliveredMessages(),
                 worst == null ? 0 : worst.first(),
                 worst == null ? 0 : worst.redeliveries(),
-                member.index.earliestDeadline(),
+                member.pending.earliestDeadline(),
                 member.acks.count(),
                 member.acks.isKnownFromStart());
     }

@@ -11,11 +11,11 @@ public final class PendingRangeLimiter {
 
     public final PendingCharge charge;
 
-    private final DeliverySink sink;
+    private final Runnable onPaused;
     private boolean isPaused;
 
-    PendingRangeLimiter(PendingCharge charge, DeliverySink sink) {
-        this.sink = sink;
+    PendingRangeLimiter(PendingCharge charge, Runnable onPaused) {
+        this.onPaused = onPaused;
         this.charge = charge;
     }
 
@@ -29,7 +29,7 @@ public final class PendingRangeLimiter {
         boolean wasPaused = isPaused;
         isPaused = available() <= 0;
         if (isPaused && !wasPaused) {
-            sink.onPendingMemoryFull(charge.owner());
+            onPaused.run();
         }
         return !isPaused;
     }

@@ -1,12 +1,15 @@
 package io.stanchion.raftsm.delivery;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
+import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.LetterReferences;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
+import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +48,11 @@ public final class PullMember extends Member {
     }
 
     /** Adds the member to its consumer. The caller calls {@link #serve} next. */
-    public PullMember(Dispatchers all, ConsumerState state, long id, List<Range> restored) {
-        super(all.consumer(state), restored);
+    public PullMember(Dispatchers all, ConsumerState state, JetStreamMemberState restored) {
+        super(all.consumer(state), List.of());
+        restored.restoreTo(pending, consumer.rangeLimits.charge);
         this.all = all;
-        this.id = id;
+        this.id = restored.id();
         consumer.addMember(this);
         all.onPullMemberJoined(this);
         all.settledEarly(consumer).forEach(this::settle);
@@ -95,8 +99,24 @@ public final class PullMember extends Member {
         return pending;
     }
 
-    public PendingIndex index() {
-        return index;
+    public UnreportedChanges changes() {
+        return consumer.changes;
+    }
+
+    /** The changes of a compact consumer may not fit into one report. Must precede the first change. */
+    public void limitReports(PendingMessages acknowledged) {
+        if (consumer.rangeLimits.charge.isCompact()) {
+            consumer.changes.limitReports(consumer.lastSent(), pending, acknowledged);
+        }
+    }
+
+    /** Tells the operator that this limit keeps new messages from the clients. */
+    public void onStopped(Limit limit) {
+        consumer.sink.onStopped(consumer.state, limit);
+    }
+
+    public void onAcksIgnored(long messages) {
+        consumer.sink.onAcksIgnored(messages);
     }
 
     public PendingRangeLimiter rangeLimits() {
@@ -250,6 +270,13 @@ public final class PullMember extends Member {
     /** The messages up to the position that a queue group has yet to deliver. */
     public SequenceRanges undelivered() {
         return consumer.group == null ? SequenceRanges.EMPTY : consumer.group.undelivered();
+    }
+
+    /** Whether this message is among the {@link #settled} ones. */
+    public boolean isSettled(long sequence) {
+        return sequence <= position()
+                && !undelivered().encloses(sequence, sequence)
+                && consumer.members().stream().noneMatch(each -> each.pending.hasAny(sequence, sequence));
     }
 
     /** The sequences up to the position that no member will deliver again. */

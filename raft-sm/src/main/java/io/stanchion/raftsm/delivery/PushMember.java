@@ -1,5 +1,7 @@
 package io.stanchion.raftsm.delivery;
 
+import static io.stanchion.raftsm.delivery.state.PendingMessages.DEADLINE_STEP_NANOS;
+
 import io.stanchion.raftsm.delivery.state.MemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
@@ -10,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A subscription of NATS Streaming. It is assigned sequences as far as its window allows, and the messages are read afterwards. */
 final class PushMember extends Member {
-    /** Deadlines are rounded up to a multiple of this, so that messages delivered one by one share a range. */
-    private static final long DEADLINE_STEP_NANOS = 10_000_000L;
 
     final AckHistory acks = new AckHistory();
     MemberState state;
@@ -210,7 +210,7 @@ final class PushMember extends Member {
         if (consumer.group != null) {
             consumer.group.armTimer(this);
         }
-        long earliest = index.earliestDeadline();
+        long earliest = pending.earliestDeadline();
         if (isStarted() && !pending.isEmpty() && earliest != PendingMessages.EXHAUSTED) {
             // Messages that are still overdue wait for a heartbeat. The timer must not spin meanwhile.
             long now = consumer.nowNanos();

@@ -330,26 +330,37 @@ public final class Consumer extends StoredRow {
         // Later messages are in the log because of an ack that came before this report. A later report covers them.
         SequenceRanges covered = UnreportedChanges.coveredBy(report);
         members.forEach(member -> member.pending().removeAll(covered));
-        if (jetStream != null && report.hasJetStream()) { // a leader without JetStream does not know them
-            jetStream.pending().removeAll(covered);
+        if (jetStream != null) {
+            updateJetStream(jetStream, report, covered);
         }
         if (isQueueGroup()) {
             undelivered.remove(0, report.getLastSent());
             addUndelivered(SequenceRanges.fromPairs(report.getUndeliveredList()));
         }
         for (MemberProgress reported : report.getMembersList()) {
+            if (jetStream != null && jetStream.id() == reported.getSubscription()) {
+                continue;
+            }
             List<PendingMessages.Range> pending = RangeCodec.decode(reported.getPendingList());
             Subscription holder = member(reported.getSubscription());
             if (holder != null) {
                 holder.applyReportedPending(pending);
-            } else if (jetStream != null && jetStream.id() == reported.getSubscription()) {
-                if (!report.hasJetStream()) {
-                    jetStream.pending().removeAll(covered);
-                }
-                pending.forEach(jetStream.pending()::restore);
             } else if (hasSubscriptions()) {
                 members.get(0).addReassigned(pending);
             }
+        }
+    }
+
+    private static void updateJetStream(JetStreamMember member, ConsumerProgress report, SequenceRanges covered) {
+        List<PendingMessages.Range> pending = new ArrayList<>();
+        for (MemberProgress reported : report.getMembersList()) {
+            if (reported.getSubscription() == member.id()) {
+                pending.addAll(RangeCodec.decode(reported.getPendingList()));
+            }
+        }
+        if (report.hasJetStream() || !pending.isEmpty()) { // a leader without JetStream does not know them
+            pending.sort(Comparator.comparingLong(PendingMessages.Range::first));
+            member.pending().replace(covered, pending);
         }
     }
 

@@ -6,12 +6,15 @@ import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the next messages of a consumer in one version of its stream. It may read the disk, so the leader runs it on another thread. */
 public final class ConsumerScan {
@@ -27,10 +30,14 @@ public final class ConsumerScan {
     /** A client may wait for the count only, so a counting scan spends little on its list. */
     private static final long FIRST_LIST_WORK = 512L * WorkBudget.ROW;
 
+    /** Pending messages within this distance are verified together. */
+    private static final int NEAR_SEQUENCES = 32;
+
     private final ScanRequest request;
     private final StreamContent content;
     private final WorkBudget work;
     private final PendingMessages matches = new PendingMessages();
+    private final PendingMessages unverified = new PendingMessages();
     private long scannedUntil;
     private boolean isFull;
 
@@ -73,8 +80,8 @@ public final class ConsumerScan {
     }
 
     private ScanResult run() {
-        List<Range> inferred =
-                request.unverified().stream().filter(ScanRequest::isInferred).toList();
+        unverified.restoreAll(request.unverified());
+        List<Range> inferred = unverified.within(Kind.INFERRED, 0, Long.MAX_VALUE);
         long lowest = inferred.isEmpty() ? request.first() : inferred.get(0).first();
         if (lowest <= request.selectionEnd()) {
             select(lowest);
@@ -183,7 +190,10 @@ public final class ConsumerScan {
 
     private SequenceRanges gone() {
         List<Range> gone = new ArrayList<>();
-        for (Range range : request.unverified()) {
+        boolean hasHoles = content.messages() <= content.last() - content.first();
+        for (Range range = unverifiedFrom(0);
+                range != null && (hasHoles || range.first() < content.first());
+                range = unverifiedFrom(range.last() + 1)) {
             long next = range.first();
             while (next <= Math.min(range.last(), content.last()) && gone.size() < VERIFIED_RANGES_MAX) {
                 FilterMatches found = content.matches(SubjectFilter.ALL, next, range.last(), STEP_MESSAGES, work);
@@ -198,8 +208,18 @@ public final class ConsumerScan {
         return SequenceRanges.covering(gone);
     }
 
-    private static void addGone(List<Range> gone, long first, long last) {
-        if (first <= last) {
+    /** Joins ranges that are near each other, so that one query checks them. */
+    private @Nullable Range unverifiedFrom(long sequence) {
+        Range first = unverified.atOrAfter(sequence);
+        if (first == null) {
+            return null;
+        }
+        Range last = Objects.requireNonNull(unverified.atOrBefore(first.first() + NEAR_SEQUENCES));
+        return new Range(first.first(), last.last(), 0, 0, 0);
+    }
+
+    private void addGone(List<Range> gone, long first, long last) {
+        if (first <= last && unverified.hasAny(first, last)) {
             gone.add(new Range(first, last, 0, 0, 0));
         }
     }

@@ -12,6 +12,7 @@ import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.RangePage;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
 import io.stanchion.raftsm.model.row.ChangeSet;
@@ -48,6 +49,9 @@ public final class JetStreamMember extends StoredRow {
         filter = filterOf(stored.getConfig());
         exhausted = SequenceRanges.fromPairs(stored.getProgress().getExhaustedList());
         resentToOthers = SequenceRanges.fromPairs(stored.getResentToOthersList());
+        if (JetStreamMemberState.isCompact(id, stored)) {
+            consumer.pendingCharge().makeCompact();
+        }
         pendingRows = new PendingMessageRows(changeLog, this, this::key, consumer);
         charge = budget().newCharge(ownerOf(stream, stored));
         recharge();
@@ -251,10 +255,10 @@ public final class JetStreamMember extends StoredRow {
 
     /** The effect that gives the leader this member. */
     Effect.JetStreamMemberChanged toEffect(boolean isCreated) {
-        return toEffect(isCreated, pending().ranges());
+        return toEffect(isCreated, pending().snapshot());
     }
 
-    private Effect.JetStreamMemberChanged toEffect(boolean isCreated, List<PendingMessages.Range> pending) {
+    private Effect.JetStreamMemberChanged toEffect(boolean isCreated, List<RangePage> pending) {
         JetStreamMemberState state = new JetStreamMemberState(
                 id,
                 stream.account(),

@@ -3,38 +3,33 @@ package io.stanchion.raftsm.model;
 import com.google.protobuf.ByteString;
 import io.stanchion.proto.record.PendingBlockRecord;
 import io.stanchion.proto.record.SubscriptionRow;
-import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
-import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.RangeCodec;
+import io.stanchion.raftsm.delivery.state.RangePage;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.raftsm.model.row.DirtyRows;
 import io.stanchion.raftsm.model.row.RowKeys;
 import io.stanchion.raftsm.model.row.StoredRow;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Stores the pending messages of one member of a consumer, and charges them. A few ranges are part of the member's row. Many ranges are
- * divided into blocks of sequences with a row each, so that a change is written and digested without the unchanged ranges. They stay in
- * blocks until none is left. Owned by the apply thread.
+ * Stores the pending messages of one member of a consumer, and charges them. A few ranges are part of the member's row. Many ranges have
+ * a row for each {@link RangePage}, so that a change is written and digested without the other pages. Owned by the apply thread.
  */
 final class PendingMessageRows implements PendingMessages.Listener {
-    private static final int INLINE_RANGES_MAX = 64;
-
-    /** A block has the ranges that begin within this many sequences. Part of the format of the rows. */
-    private static final int BLOCK_SEQUENCES = 1_024;
 
     private final DirtyRows changeLog;
     private final StoredRow member;
     private final Supplier<ByteString> memberKey;
     private final Consumer consumer;
-    private final PendingCharge charge;
-    private final PendingMessages pending = new PendingMessages(this);
+    private final PendingMessages pending;
 
-    /** By number. Empty while the ranges are in the member's row. No block is empty. */
+    /** By the start of their pages. Empty while the ranges are in the member's row. */
     private final TreeMap<Long, Block> blocks = new TreeMap<>();
 
     private boolean isRestoring;
@@ -44,7 +39,7 @@ final class PendingMessageRows implements PendingMessages.Listener {
         this.member = member;
         this.memberKey = memberKey;
         this.consumer = consumer;
-        this.charge = consumer.pendingCharge();
+        this.pending = new PendingMessages(consumer.pendingCharge(), this);
     }
 
     PendingMessages pending() {
@@ -64,13 +59,14 @@ final class PendingMessageRows implements PendingMessages.Listener {
     void restore(List<Long> inline, List<PendingBlockRecord> storedBlocks) {
         isRestoring = true;
         RangeCodec.decode(inline).forEach(pending::restore);
-        for (PendingBlockRecord stored : storedBlocks) {
-            for (Range range : RangeCodec.decode(stored.getPendingList())) {
-                pending.restore(range);
-                blockOf(range);
-            }
-        }
         isRestoring = false;
+        if (!storedBlocks.isEmpty()) {
+            pending.restoreAll(storedBlocks.stream()
+                    .sorted(Comparator.comparingLong(PendingBlockRecord::getStart))
+                    .map(stored -> RangePage.parse(stored.getStart(), stored.getRanges()))
+                    .toList());
+            storedBlocks.forEach(stored -> blocks.put(stored.getStart(), new Block(stored.getStart())));
+        }
     }
 
     /** Deletes the rows of all blocks, together with the member. */
@@ -80,52 +76,31 @@ final class PendingMessageRows implements PendingMessages.Listener {
     }
 
     @Override
-    public void onAdded(Range range) {
-        charge.addRanges(1);
-        if (isRestoring) {
-            return;
-        }
-        if (!blocks.isEmpty()) {
-            blockOf(range).changed();
-            return;
-        }
-        member.changed();
-        if (pending.rangeCount() > INLINE_RANGES_MAX) {
-            pending.ranges().forEach(each -> blockOf(each).changed());
+    public void onChanged(long first, long last) {
+        if (blocks.isEmpty() && !isRestoring) {
+            member.changed();
         }
     }
 
     @Override
-    public void onRemoved(Range range) {
-        charge.addRanges(-1);
+    public void onPageChanged(long start) {
         if (blocks.isEmpty()) {
             member.changed();
-            return;
         }
-        Block block = blockOf(range);
-        if (block.ranges().iterator().hasNext()) {
-            block.changed();
-        } else {
-            blocks.remove(block.number);
-            block.delete();
-        }
+        blocks.computeIfAbsent(start, Block::new).changed();
     }
 
-    private Block blockOf(Range range) {
-        return blocks.computeIfAbsent(range.first() / BLOCK_SEQUENCES, Block::new);
+    @Override
+    public void onPageRemoved(long start) {
+        Objects.requireNonNull(blocks.remove(start)).delete();
     }
 
     private final class Block extends StoredRow {
-        private final long number;
+        private final long start;
 
-        Block(long number) {
+        Block(long start) {
             super(changeLog);
-            this.number = number;
-        }
-
-        Collection<Range> ranges() {
-            long first = number * BLOCK_SEQUENCES;
-            return pending.rangesBeginningIn(first, first + BLOCK_SEQUENCES - 1);
+            this.start = start;
         }
 
         @Override
@@ -140,13 +115,15 @@ final class PendingMessageRows implements PendingMessages.Listener {
 
         @Override
         protected ByteString key() {
-            return memberKey.get().concat(RowKeys.of(number));
+            return memberKey.get().concat(RowKeys.of(start));
         }
 
         @Override
         protected ByteString value() {
             return SubscriptionRow.newBuilder()
-                    .setPendingBlock(PendingBlockRecord.newBuilder().addAllPending(RangeCodec.encode(ranges())))
+                    .setPendingBlock(PendingBlockRecord.newBuilder()
+                            .setStart(start)
+                            .setRanges(pending.page(start).toByteString()))
                     .build()
                     .toByteString();
         }

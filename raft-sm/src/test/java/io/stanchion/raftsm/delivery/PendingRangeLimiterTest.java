@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.limit.Limit;
 import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.budget.MemoryCost;
 import io.stanchion.raftsm.budget.PendingCharge;
@@ -26,7 +27,7 @@ final class PendingRangeLimiterTest {
     private long now;
     private int questions;
     private long ignoredAcks;
-    private int pauses;
+    private final List<Limit> stops = new ArrayList<>();
     private final Dispatchers leader = new Dispatchers(1, () -> now, new Clients(), (channel, durable, group) -> 100);
 
     private final class Clients implements DeliverySink {
@@ -60,8 +61,8 @@ final class PendingRangeLimiterTest {
         }
 
         @Override
-        public void onPendingMemoryFull(BudgetOwner owner) {
-            pauses++;
+        public void onStopped(ConsumerState consumer, Limit limit) {
+            stops.add(limit);
         }
 
         @Override
@@ -178,12 +179,14 @@ final class PendingRangeLimiterTest {
             leader.onMessages(7, 1, stored);
         }
         assertThat(pending(100)).isEqualTo(PendingCharge.RANGES_MAX / 2);
+        assertThat(leader.statusesAfter(0, 0).get(0).isPendingMemoryFull()).isTrue();
         assertThat(leader.dirtyConsumers().isBlockedOnReservation()).isFalse();
 
         leader.acknowledge("ack.1", SequenceRanges.of(1, 10_000));
 
         assertThat(pending(100)).isEqualTo(10_000);
-        assertThat(pauses).isPositive();
+        assertThat(stops).containsOnly(Limit.PENDING_MEMORY);
+        assertThat(leader.statusesAfter(0, 0).get(0).isPendingMemoryFull()).isFalse();
     }
 
     @Test
@@ -225,7 +228,7 @@ final class PendingRangeLimiterTest {
 
     @Test
     void shouldDeliverToOthersAndRecordTheirAcksWhileTwoUsersHoldAllTheyCan() {
-        leader.limitMemory(4 * MemoryCost.ofRanges(10_000));
+        leader.limitMemory(4 * MemoryCost.ofPendingRanges(10_000));
         join(100, 100, "ann", MESSAGES);
         ackSparsely(100, 25_000);
         join(101, 101, "ben", MESSAGES);
@@ -260,7 +263,7 @@ final class PendingRangeLimiterTest {
 
     @Test
     void shouldKeepAllConsumersOfAUserWithinItsShareAndServeOthers() {
-        leader.limitMemory(4 * MemoryCost.ofRanges(1_000));
+        leader.limitMemory(4 * MemoryCost.ofPendingRanges(1_000));
         for (long group = 100; group < 108; group++) {
             join(group, group, "ann", MESSAGES);
             ackSparsely(group, 1_000);
@@ -274,5 +277,21 @@ final class PendingRangeLimiterTest {
         leader.onMemberLeft(100, false);
         ackSparsely(101, 100);
         assertThat(pending(101)).isEqualTo(MESSAGES - 100);
+    }
+
+    @Test
+    void shouldReportAFullWindowOnceAfterAnAckWaitWithoutAcks() {
+        leader.onMember(
+                new ConsumerState(1, 7, "orders", 1, 10, "", "", 0, 10),
+                new MemberState(1, 1, "inbox", "ack.1", 2, ACK_WAIT, true, false, null));
+        leader.expire(1);
+        assertThat(stops).isEmpty();
+
+        for (int round = 0; round < 3; round++) {
+            now += ACK_WAIT;
+            leader.expire(1);
+        }
+
+        assertThat(stops).containsExactly(Limit.MAX_IN_FLIGHT);
     }
 }

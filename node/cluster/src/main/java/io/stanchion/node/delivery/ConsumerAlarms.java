@@ -47,12 +47,16 @@ final class ConsumerAlarms implements ConsumerIsolation.Listener {
             faults.record(Unit.CONSUMER, "work for a deleted or suspended consumer has failed", cause);
             return;
         }
-        String name =
-                (jetStreamNames.apply(suspended.id()) + suspended.durableName() + " " + suspended.queueGroup()).strip();
-        String warning = "consumer " + (name.isEmpty() ? "#" + suspended.id() : name) + " of " + suspended.channel()
+        String warning = titleOf(suspended)
                 + " is suspended, and keeps its messages; it continues after 'stanchion cluster transfer' or a restart of this node";
         faults.onSuspended(keys.computeIfAbsent(suspended.id(), id -> new Object()), warning);
         faults.record(Unit.CONSUMER, warning, cause);
+    }
+
+    String titleOf(ConsumerState consumer) {
+        String name =
+                (jetStreamNames.apply(consumer.id()) + consumer.durableName() + " " + consumer.queueGroup()).strip();
+        return "consumer " + (name.isEmpty() ? "#" + consumer.id() : name) + " of " + consumer.channel();
     }
 
     /** For an exception outside the work of any single consumer, as in a list. The gateway answers after its timeout. */

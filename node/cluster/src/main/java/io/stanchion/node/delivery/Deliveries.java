@@ -11,7 +11,6 @@ import io.stanchion.proto.jetstream.ConsumerReply;
 import io.stanchion.proto.jetstream.ConsumerRequest;
 import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.jetstream.StanAcks;
-import io.stanchion.raftsm.budget.BudgetOwner;
 import io.stanchion.raftsm.delivery.ConsumerIsolation;
 import io.stanchion.raftsm.delivery.ConsumerStatus;
 import io.stanchion.raftsm.delivery.Delivery;
@@ -21,6 +20,7 @@ import io.stanchion.raftsm.delivery.MemberPrefetch;
 import io.stanchion.raftsm.delivery.MemberPrefetchHandle;
 import io.stanchion.raftsm.delivery.SkippedMessages;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
+import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.DeliveryLimit;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.effect.Effect;
@@ -523,12 +523,21 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
     }
 
     @Override
-    public void onPendingMemoryFull(BudgetOwner owner) {
+    public void onStopped(ConsumerState consumer, Limit limit) {
+        String reason = switch (limit) {
+            case PENDING_MEMORY ->
+                "its unacknowledged messages fill the memory for them; acknowledge some, or raise max_memory";
+            case KEY_LOOK_AHEAD ->
+                "its look-ahead is full of messages that wait for their keys; see 'stanchion explain'";
+            default -> "its window of unacknowledged messages is full; acknowledge some, or raise the limit";
+        };
         limitCounters.record(
-                Limit.PENDING_MEMORY,
-                "a consumer gets no new messages until it acknowledges some account={} user={}",
-                owner.account(),
-                owner.user());
+                limit,
+                "{} gets no new messages: {} account={} user={}",
+                alarms.titleOf(consumer),
+                reason,
+                consumer.owner().account(),
+                consumer.owner().user());
     }
 
     @Override

@@ -14,6 +14,12 @@ import io.stanchion.proto.command.OpenSessionProto;
 import io.stanchion.proto.command.PublisherProto;
 import io.stanchion.proto.command.StartDeliveryProto;
 import io.stanchion.proto.command.SubscribeProto;
+import io.stanchion.raftsm.budget.BudgetOwner;
+import io.stanchion.raftsm.budget.MemoryBudget;
+import io.stanchion.raftsm.budget.PendingCharge;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.RangePage;
 import io.stanchion.raftsm.model.row.ChangeSet;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.Suite;
@@ -85,7 +91,7 @@ final class MemoryCostTest {
                 2);
     }
 
-    /** Acks near each other are gaps in one range. Ranges that are far apart have a row each. All wait for their redelivery. */
+    /** Acks near each other are gaps in one range.  All wait for their redelivery. */
     @ParameterizedTest
     @CsvSource({"2", "1024"})
     void shouldChargeScatteredAcks(int spacing) {
@@ -106,6 +112,32 @@ final class MemoryCostTest {
                     answerLeader();
                 },
                 2);
+    }
+
+    /** The copies of a leader: the model, its rows, the dispatcher with its indexes, and the first deliveries of a sparse filter. */
+    @Test
+    void shouldChargeMessagesWithDeadlinesOfTheirOwn() {
+        MemoryBudget budget = new MemoryBudget();
+        PendingCharge charge = budget.newPendingCharge(new BudgetOwner("", "ann", 0));
+        charge.makeCompact();
+        PendingMessages model = PendingMessages.chargedTo(charge);
+        PendingMessages dispatcher = new PendingMessages();
+        PendingMessages firstDeliveries = new PendingMessages();
+        long empty = usedHeapWith(this);
+        for (int i = 1; i <= 500_000; i++) {
+            long deadline = (1 + i * 7_919L % 6_000) * PendingMessages.DEADLINE_STEP_NANOS;
+            Range range = new Range(100L * i, 100L * i, 0, deadline, 1, 2, 0, false);
+            model.add(range);
+            dispatcher.add(range);
+            firstDeliveries.add(new Range(range.first(), range.last(), 0, 0, i));
+        }
+        assertThat(dispatcher.nextTimer()).isEqualTo(dispatcher.earliestDeadline());
+        assertThat(dispatcher.mostRedelivered()).isNotNull();
+        List<ByteString> rows =
+                model.snapshot().stream().map(RangePage::toByteString).toList();
+        long used = usedHeapWith(List.of(this, model, dispatcher, firstDeliveries, rows)) - empty;
+
+        assertThat(budget.bytes()).isBetween(used, 2 * used);
     }
 
     @Test

@@ -217,6 +217,7 @@ public final class ChannelInventory {
                 .setChannel(channel.name())
                 .setConsumerId(consumer.id())
                 .setPaused(consumer.isPaused())
+                .setPendingMemoryFull(consumer.isPendingMemoryFull())
                 .setLag(consumer.unsettled())
                 .setLastSent(consumer.lastSent())
                 .setFirstUnacknowledged(consumer.oldestUnsettled())

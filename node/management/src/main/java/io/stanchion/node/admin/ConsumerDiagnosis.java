@@ -26,6 +26,11 @@ final class ConsumerDiagnosis {
     /** After this time the consumer deserves an operator's attention. Some jobs take seconds. */
     private static final long STUCK_LONG_MILLIS = 10_000;
 
+    static final String PENDING_MEMORY_FULL =
+            "It gets no new messages, because the memory for unacknowledged messages is full (limit"
+                    + " pending_memory). It continues when messages are acknowledged. A higher max_memory helps, unless the consumer"
+                    + " has the most ranges that one consumer may have; /streaming/memoryz shows who holds the memory.";
+
     private final ChannelInfo channel;
     private final ConsumerInfo consumer;
     private final List<String> sentences = new ArrayList<>();
@@ -117,7 +122,9 @@ final class ConsumerDiagnosis {
             return;
         }
         consumer.getMembersList().forEach(this::explain);
-        if (consumer.getLag() > 0) {
+        if (consumer.getPendingMemoryFull()) {
+            say(PENDING_MEMORY_FULL);
+        } else if (consumer.getLag() > 0) {
             explainRest();
         }
     }
@@ -130,7 +137,7 @@ final class ConsumerDiagnosis {
             return Progress.CAUGHT_UP;
         } else if (consumer.getPaused()) {
             return Progress.BEHIND;
-        } else if (consumer.getFetchWaitMillis() > 0) {
+        } else if (consumer.getFetchWaitMillis() > 0 || consumer.getPendingMemoryFull()) {
             return Progress.STUCK;
         }
         boolean isHeard = consumer.getMembersList().stream()

@@ -62,7 +62,9 @@ final class StreamConsumerDiagnosis {
         long activeNanos = Math.max(
                 info.getDelivered().getLastActiveNanos(), info.getAckFloor().getLastActiveNanos());
         boolean isIdle = nowNanos - activeNanos >= IDLE_NANOS;
-        if (consumer.isPush() ? !info.getPushBound() : info.getNumWaiting() == 0 && isIdle) {
+        if (activity.getPendingMemoryFull()) {
+            return Progress.STUCK;
+        } else if (consumer.isPush() ? !info.getPushBound() : info.getNumWaiting() == 0 && isIdle) {
             return Progress.OFFLINE;
         } else if (consumer.lag() == 0) {
             return Progress.CAUGHT_UP;
@@ -156,6 +158,8 @@ final class StreamConsumerDiagnosis {
         if (info.getPauseRemainingNanos() > 0) {
             say("It is paused for another %s. \"nats consumer resume\" ends the pause."
                     .formatted(duration(TimeUnit.NANOSECONDS.toMillis(info.getPauseRemainingNanos()))));
+        } else if (info.getActivity().getPendingMemoryFull()) {
+            say(ConsumerDiagnosis.PENDING_MEMORY_FULL);
         } else if (summary.getProgress() == Progress.OFFLINE) {
             explainOffline();
         } else if (info.getActivity().getAwaitsFlowControl()) {

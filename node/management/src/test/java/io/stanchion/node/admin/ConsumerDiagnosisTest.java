@@ -191,4 +191,12 @@ class ConsumerDiagnosisTest {
                                 + " ago. It is in dead.orders: \"stanchion peek dead.orders --from 9 --count 1\"."
                                 + " \"stanchion resend\" sends dead letters back.");
     }
+
+    @Test
+    void shouldNameTheMemoryThatStopsAConsumerWithRoomInItsWindow() {
+        ConsumerInfo.Builder consumer = behind(84).setPendingMemoryFull(true).addMembers(worker("w"));
+
+        assertThat(ConsumerDiagnosis.progressOf(consumer)).isEqualTo(Progress.STUCK);
+        assertThat(explain(consumer)).contains("pending_memory", "max_memory").doesNotContain("getting messages now");
+    }
 }

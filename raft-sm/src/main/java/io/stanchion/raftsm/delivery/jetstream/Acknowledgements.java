@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import io.stanchion.proto.command.ConsumerProgressOrBuilder;
 import io.stanchion.proto.jetstream.Advisory;
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerConfig;
@@ -9,16 +10,29 @@ import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
+import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Applies the acks of a JetStream member, and collects the acknowledged messages for the next report. Owned by the leader's thread. */
 final class Acknowledgements {
-    /** With this many unreported ranges a report is due at once. With four times as many, acks are ignored, so that it fits into an entry. */
+    /** With this many unreported ranges a report is due at once. */
     private static final int RANGES_URGENT = 8_192;
+
+    /** Beyond this number, acks are ignored, so that the report fits into an entry. */
+    private static final int RANGES_MAX = 32_768;
+
+    /** The acks of a compact consumer may take several reports, so this number only bounds their memory while the log stalls. */
+    private static final int COMPACT_RANGES_MAX = 1 << 20;
+
+    /** A cumulative ack looks at this many pending ranges. If there are more, all are reported as one range, and the rest is not sampled. */
+    private static final int CUMULATIVE_RANGES_MAX = 32_768;
 
     /** Each sample is an advisory, and one ack may cover any number of messages. */
     private static final int SAMPLES_PER_REQUEST_MAX = 4_096;
+
+    private static final int SORTED_ACKS_MIN = 256;
 
     private static final int PERCENT = 100;
 
@@ -51,6 +65,7 @@ final class Acknowledgements {
         this.advisories = advisories;
         isCumulative = config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_ALL;
         isExplicit = config.getAckPolicy() == ConsumerConfig.AckPolicy.ACK_EXPLICIT;
+        member.limitReports(unreported);
         configure(config);
     }
 
@@ -76,7 +91,7 @@ final class Acknowledgements {
     long apply(SequenceRanges acked, List<ConsumerAck> others, long nowNanos) {
         samplesLeft = 0; // a termination is not sampled
         long until = member.position();
-        for (ConsumerAck ack : others) {
+        for (ConsumerAck ack : inPageOrder(others)) {
             if (ack.getStreamSeq() > 0 && ack.getStreamSeq() <= member.position() && !apply(ack, nowNanos)) {
                 until = Math.min(until, ack.getStreamSeq() - 1);
             }
@@ -88,6 +103,15 @@ final class Acknowledgements {
             until = Math.min(until, settle(isCumulative ? SequenceRanges.of(1, last) : done, nowNanos) - 1);
         }
         return until;
+    }
+
+    /** Sorts a large request, so that each page of pending messages is decoded once. The acks of one message keep their order. */
+    private List<ConsumerAck> inPageOrder(List<ConsumerAck> acks) {
+        return acks.size() < SORTED_ACKS_MIN || !isExplicit
+                ? acks
+                : acks.stream()
+                        .sorted(Comparator.comparingLong(ConsumerAck::getStreamSeq))
+                        .toList();
     }
 
     private boolean apply(ConsumerAck ack, long nowNanos) {
@@ -129,23 +153,35 @@ final class Acknowledgements {
 
     /** Returns the first of these messages that stays pending for lack of memory; {@code Long.MAX_VALUE} if none does. */
     private long settle(SequenceRanges done, long nowNanos) {
-        if (unreported.rangeCount() >= 4 * RANGES_URGENT) {
+        if (unreported.rangeCount() >= (member.rangeLimits().charge.isCompact() ? COMPACT_RANGES_MAX : RANGES_MAX)) {
+            member.onAcksIgnored(isExplicit ? done.size() : 1);
             return done.first(0);
         }
         PendingMessages pending = member.pending();
         List<Range> found = new ArrayList<>();
+        int rangesMax = isExplicit ? Integer.MAX_VALUE : CUMULATIVE_RANGES_MAX;
         for (int i = 0; i < done.ranges(); i++) {
-            found.addAll(pending.within(done.first(i), done.last(i)));
+            List<Range> parts = pending.within(done.first(i), done.last(i), rangesMax);
+            found.addAll(parts);
+            if (parts.size() == rangesMax) {
+                add(parts.get(0).first(), done.last(i));
+                member.changes().onAcknowledged(parts.get(0).first(), done.last(i));
+            }
             for (Range late : redeliveries.exhausted().within(done.first(i), done.last(i))) {
                 redeliveries.exhausted().remove(late.first(), late.last());
                 add(late.first(), late.last());
+                member.changes().onAcknowledged(late.first(), late.last());
             }
         }
         redeliveries.limitExhausted();
+        long sizeIfAllSettle = pending.size();
+        for (Range range : found) {
+            sizeIfAllSettle -= range.size();
+        }
         member.acknowledge(done);
         long firstIgnored = Long.MAX_VALUE;
         for (Range range : found) {
-            if (pending.hasAny(range.first(), range.last())) {
+            if (pending.size() != sizeIfAllSettle && pending.hasAny(range.first(), range.last())) {
                 firstIgnored = Math.min(firstIgnored, range.first());
             } else {
                 add(range.span());
@@ -190,9 +226,17 @@ final class Acknowledgements {
         }
     }
 
-    /** Removes and returns the messages that were acknowledged since the last call, as pairs. */
-    List<Long> takeUnreported() {
-        return SequenceRanges.covering(unreported.takeAll()).toPairs();
+    /**
+     * Removes and returns the unreported acks, as pairs. An ack must be in the report that settles its message, because retention asks only once
+     * whether the message is still needed.
+     */
+    List<Long> takeUnreported(ConsumerProgressOrBuilder report) {
+        if (!member.changes().hasBacklog()) {
+            return SequenceRanges.covering(unreported.takeAll()).toPairs();
+        }
+        SequenceRanges taken = SequenceRanges.covering(unreported.within(UnreportedChanges.coveredBy(report)));
+        unreported.removeAll(taken);
+        return taken.toPairs();
     }
 
     void onReportLost(JetStreamProgress report) {

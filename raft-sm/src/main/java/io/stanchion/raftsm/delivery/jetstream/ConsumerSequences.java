@@ -20,6 +20,9 @@ final class ConsumerSequences {
     /** A second wait within this time doubles the reservation. After such a period without a wait, it shrinks to what the period has used. */
     private static final long PERIOD_NANOS = 500_000_000L;
 
+    /** A report lists all pending messages that are new since the last one, so this bounds its size. */
+    private static final long RESERVED_MAX = 1 << 16;
+
     private final DeliveryReservation reservation;
     private long last;
 
@@ -49,6 +52,7 @@ final class ConsumerSequences {
     void onBlocked(long nowNanos) {
         if (!isBlocked && nowNanos < growsUntilNanos) {
             reservation.grow(last);
+            reservation.shrinkTo(RESERVED_MAX);
         }
         isBlocked = true;
     }

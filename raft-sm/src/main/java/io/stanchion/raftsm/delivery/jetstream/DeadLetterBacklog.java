@@ -10,6 +10,7 @@ import io.stanchion.raftsm.delivery.state.ExhaustedMessage;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -137,6 +138,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
     /** Adds a message of this pending range. Returns false if there is no memory for the change. */
     boolean tryTerminate(Range range, long sequence, String detail) {
         if (range.size() > 1 && !member.rangeLimits().maySplit()) {
+            member.onAcksIgnored(1);
             return false;
         }
         member.pending().remove(sequence, sequence);
@@ -160,7 +162,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
     }
 
     private boolean isEmpty() {
-        return member.index().exhaustedAfter(0) == null;
+        return member.pending().next(Kind.EXHAUSTED, 0) == null;
     }
 
     /** Acks and deletions also take messages away. */
@@ -220,7 +222,7 @@ final class DeadLetterBacklog implements DeadLetterSource {
     /** The next waiting message; null if there is none. */
     private @Nullable Range after(long sequence) {
         Range range = member.pending().atOrAfter(sequence + 1);
-        range = range == null || range.isExhausted() ? range : member.index().exhaustedAfter(sequence);
+        range = range == null || range.isExhausted() ? range : member.pending().next(Kind.EXHAUSTED, sequence);
         if (range == null) {
             return null;
         }

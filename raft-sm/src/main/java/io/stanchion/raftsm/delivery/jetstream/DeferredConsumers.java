@@ -6,6 +6,8 @@ import io.stanchion.raftsm.budget.PendingCharge;
 import io.stanchion.raftsm.delivery.Dispatchers;
 import io.stanchion.raftsm.delivery.state.ConsumerState;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
+import io.stanchion.raftsm.delivery.state.PendingMessages;
+import io.stanchion.raftsm.delivery.state.RangePage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,7 +61,7 @@ final class DeferredConsumers {
             return false;
         }
         PendingCharge charge = dispatchers.newPendingCharge(consumer.owner());
-        charge.addRanges(member.pending().size());
+        member.restoreTo(PendingMessages.chargedTo(charge), charge); // only the charge is kept
         byId.put(member.id(), new Deferred(consumer, member, charge));
         JetStreamProgress progress = member.record().getProgress();
         boolean isInUse = !member.pending().isEmpty() || progress.getReservedConsumerSeq() > progress.getConsumerSeq();
@@ -106,7 +108,9 @@ final class DeferredConsumers {
             return 0;
         }
         onRestore.accept(deferred.consumer, deferred.member);
-        return deferred.member.pending().size();
+        return deferred.member.pending().stream()
+                .mapToInt(RangePage::rangeCount)
+                .sum();
     }
 
     /** Returns null if the member is not deferred. */

@@ -12,6 +12,7 @@ import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +33,10 @@ record InheritedDeliveries(
      * @param forwarded what the nodes have passed on, by node ID
      */
     void takeOver(long doubtSinceNanos, long begunNanos, Map<String, ForwardedReport> forwarded) {
-        for (Range range : outstanding(0, Long.MAX_VALUE)) {
-            if (range.deadlineNanos() - redeliveries.waitNanos(range.redeliveries()) >= doubtSinceNanos) {
-                replace(range.withIgnoredAck());
-            }
-        }
+        redeliveries.replaceOutstanding(
+                range -> range.deadlineNanos() - redeliveries.waitNanos(range.redeliveries()) >= doubtSinceNanos
+                        ? range.withIgnoredAck()
+                        : range);
         boolean isOrdered = state.config().getOrderKeyCount() > 0;
         List<Long> unsent = isOrdered ? List.of() : progress().getUnsentList();
         unsent.forEach(sequence -> outstanding(sequence, sequence).forEach(range -> replace(range.withIgnoredAck())));
@@ -56,8 +56,10 @@ record InheritedDeliveries(
             }
         }
         boolean hasLeases = hasLeases();
-        redeliveries.repeat(
-                range -> range.hasIgnoredAck() && (!hasLeases || unsent.stream().anyMatch(range.span()::contains)));
+        if (!hasLeases || !unsent.isEmpty()) {
+            redeliveries.repeat(range ->
+                    range.hasIgnoredAck() && (!hasLeases || unsent.stream().anyMatch(range.span()::contains)));
+        }
         awaitResentAcks(begunNanos);
     }
 
@@ -103,9 +105,8 @@ record InheritedDeliveries(
     }
 
     private void confirm(ForwardedRun run) {
-        for (Range range : outstanding(run.getFirst(), run.getLast())) {
-            if (range.hasIgnoredAck()
-                    && range.redeliveries() + 1 == run.getDeliveries()
+        for (Range range : member.pending().within(Kind.IN_DOUBT, run.getFirst(), run.getLast())) {
+            if (range.redeliveries() + 1 == run.getDeliveries()
                     && member.rangeLimits().maySplit()) {
                 replace(range.sent(range.term()));
             }
@@ -145,19 +146,20 @@ record InheritedDeliveries(
 
     /** Acks and progress acks wait at the gateways during an election. They must arrive before their deadline ends the delivery. */
     private void awaitResentAcks(long begunNanos) {
-        for (Range range : outstanding(0, Long.MAX_VALUE)) {
+        if (redeliveries.nextDeadline() >= begunNanos + Redeliveries.RESENT_ACKS_NANOS) {
+            return;
+        }
+        redeliveries.replaceOutstanding(range -> {
             long earliest =
                     begunNanos + Math.min(Redeliveries.RESENT_ACKS_NANOS, redeliveries.waitNanos(range.redeliveries()));
-            if (range.deadlineNanos() < earliest && range.deadlineNanos() > begunNanos - ELECTION_NANOS) {
-                replace(range.withDeadline(earliest));
-            }
-        }
+            boolean isTooEarly =
+                    range.deadlineNanos() < earliest && range.deadlineNanos() > begunNanos - ELECTION_NANOS;
+            return isTooEarly ? range.withDeadline(earliest) : range;
+        });
     }
 
     private List<Range> outstanding(long first, long last) {
-        return member.pending().within(first, last).stream()
-                .filter(range -> Redeliveries.isOutstanding(range) && !range.isExhausted())
-                .toList();
+        return member.pending().within(Kind.OUTSTANDING, first, last);
     }
 
     private void replace(Range range) {

@@ -41,6 +41,12 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     private static final long QUERY_POLL_NANOS = 250_000_000L;
 
+    /** Any consumer of any account may free the memory that this one waits for. */
+    private static final long MEMORY_RETRY_NANOS = 1_000_000_000L;
+
+    /** A full window is normal. It is reported after this time without an ack. */
+    private static final long STALL_NANOS = 10_000_000_000L;
+
     /** Further requests do not wait for a recall, so their acks of buffered messages are ignored. */
     private static final int DEFERRED_ACKS_MAX = 16;
 
@@ -90,6 +96,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private long activeNanos;
 
     private long deleteRetryNanos;
+
+    /** The {@link #unacknowledgedSinceNanos} of the last reported stall. */
+    private long reportedStall = -1;
 
     /** The position from which this leader has used the present filter. */
     private long filteredSince;
@@ -496,8 +505,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Whether it has passed this message, and an ack would change nothing. */
     boolean isSettled(long sequence) {
-        return !redeliveries.exhausted().hasAny(sequence, sequence)
-                && member.settled().encloses(sequence, sequence);
+        return !redeliveries.exhausted().hasAny(sequence, sequence) && member.isSettled(sequence);
     }
 
     /** Lacks what a prefetch buffer has not reported yet. If {@code num_pending} is outdated, it is counted for a later call. */
@@ -540,19 +548,20 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private long redelivered() {
         return state.config().getMaxDeliver() == 1
                 ? 0
-                : member.index().redeliveredMessages() + redeliveries.exhaustedMessages();
+                : member.pending().redeliveredMessages() + redeliveries.exhaustedMessages();
     }
 
     private ConsumerActivity.Builder activity() {
         ConsumerActivity.Builder activity = ConsumerActivity.newBuilder()
                 .setUnacknowledgedSinceNanos(unacknowledged() == 0 ? 0 : unacknowledgedSinceNanos)
+                .setPendingMemoryFull(isPendingMemoryFull())
                 .setExhausted(redeliveries.exhaustedMessages());
         redeliveries.exhausted().ranges().forEach(range -> activity.setLastExhausted(range.last()));
         if (order != null) {
             order.addTo(activity);
         }
         deadLetters.addTo(activity);
-        Range worst = member.index().mostRedelivered();
+        Range worst = member.pending().mostRedelivered();
         return worst == null
                 ? activity
                 : activity.setWorstSequence(worst.first()).setWorstRedeliveries(worst.redeliveries());
@@ -617,6 +626,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (!awaitingCount.isEmpty() && (now >= queryPollNanos || now >= inactiveNanos())) {
             pollQueries(now);
         }
+        if (now >= stallNanos()) {
+            reportedStall = unacknowledgedSinceNanos;
+            member.onStopped(isWindowFull() ? Limit.MAX_ACK_PENDING : Limit.KEY_LOOK_AHEAD);
+        }
         if (isPaused && now >= state.config().getPauseUntilNanos()) {
             isPaused = false;
             advisories.onPauseEnded(state.config().getPauseUntilNanos());
@@ -639,6 +652,28 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                     .build());
         }
         member.dispatch();
+    }
+
+    private boolean isPendingMemoryFull() {
+        return hasAcks()
+                && member.rangeLimits().available() <= 0
+                && (sender.undelivered() > 0
+                        || (order == null && redeliveries.firstDue() != null && sender.nextDue() == null));
+    }
+
+    private boolean isWindowFull() {
+        return state.config().getMaxAckPending() > 0
+                && unacknowledged() >= state.config().getMaxAckPending();
+    }
+
+    /** When to report that clients wait because the window or the look-ahead is full. */
+    private long stallNanos() {
+        boolean isStopped = (isWindowFull() || (order != null && unacknowledged() > 0 && order.isLookAheadFull()))
+                && sender.undelivered() > 0
+                && receivers.isActive();
+        return isStopped && reportedStall != unacknowledgedSinceNanos
+                ? unacknowledgedSinceNanos + STALL_NANOS
+                : Long.MAX_VALUE;
     }
 
     /** When the consumer is deleted unless a client uses it. */
@@ -676,6 +711,9 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         timer = Math.min(timer, order == null ? Long.MAX_VALUE : order.nextTimer());
         timer = Math.min(timer, deadLetters.nextTimer());
         timer = Math.min(timer, awaitingCount.isEmpty() ? Long.MAX_VALUE : queryPollNanos);
+        timer = Math.min(timer, stallNanos());
+        timer = Math.min(
+                timer, receivers.isActive() && isPendingMemoryFull() ? now + MEMORY_RETRY_NANOS : Long.MAX_VALUE);
         timer = Math.min(timer, isPaused ? state.config().getPauseUntilNanos() : Long.MAX_VALUE);
         timer = Math.min(timer, isPaced ? pacer.waitUntilNanos() : Long.MAX_VALUE);
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
@@ -823,7 +861,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 .addAllExhausted(
                         SequenceRanges.covering(redeliveries.exhausted().ranges())
                                 .toPairs())
-                .addAllAcknowledged(acks.takeUnreported()));
+                .addAllAcknowledged(acks.takeUnreported(report)));
         if (order != null) {
             order.onReport(report.getJetStreamBuilder());
         }

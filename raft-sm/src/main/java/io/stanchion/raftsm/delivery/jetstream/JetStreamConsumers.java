@@ -213,7 +213,7 @@ public final class JetStreamConsumers {
     }
 
     private JetStreamConsumer newConsumer(ConsumerState consumer, JetStreamMemberState state, boolean isCreated) {
-        PullMember member = new PullMember(dispatchers, consumer, state.id(), state.pending());
+        PullMember member = new PullMember(dispatchers, consumer, state);
         StreamChangeFanOut ofChannel = requireNonNull(followers.get(consumer.channelId()));
         StreamChangeFanOut.Bounds bounds = ofChannel.bounds(); // a deferred consumer may know older ones
         dispatchers.moveChannelBounds(consumer.channelId(), bounds.first(), bounds.last());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant, here and in the log: of the pending messages of one key, at most one is not held. That message is <em>active</em>.
  */
-final class KeyOrder implements PendingMessages.Listener {
+final class KeyOrder implements PendingMessages.Observer {
     /** Grants beyond the demand for each unacknowledged message, so that the next pull of a busy worker does not wait for the log. */
     private static final int AHEAD_FACTOR = 8;
 
@@ -78,7 +78,7 @@ final class KeyOrder implements PendingMessages.Listener {
     void start(JetStreamProgress reported, long nowNanos) {
         boolean mayHaveSent = reported.getReservedConsumerSeq() > reported.getConsumerSeq();
         pending.ranges().forEach(this::onAdded);
-        member.index().observe(this);
+        member.pending().observe(this);
         for (Range range : pending.ranges()) {
             if (isGranted(range) && mayHaveSent) {
                 lastDelivered = Math.max(lastDelivered, range.last());
@@ -97,7 +97,7 @@ final class KeyOrder implements PendingMessages.Listener {
     /** Takes back the unused grants, so that their keys need not pause under the next leader. */
     void onHandOver() {
         while (granted > 0) {
-            Range grant = requireNonNull(member.index().firstDueAfter(GRANTED - 1));
+            Range grant = requireNonNull(pending.firstGranted());
             if (isWaiting(grant)) {
                 replace(grant.withDeadline(HELD));
                 queues.deactivate(grant.first(), grant.last());
@@ -177,8 +177,12 @@ final class KeyOrder implements PendingMessages.Listener {
         return waiting == 0 ? member.position() : Math.max(lastDelivered, member.ackFloor());
     }
 
+    boolean isLookAheadFull() {
+        return lookAhead.isFull() && lookAhead.hasMore();
+    }
+
     void addTo(ConsumerActivity.Builder activity) {
-        activity.setLookAheadMessages(waiting).setLookAheadFull(lookAhead.isFull() && lookAhead.hasMore());
+        activity.setLookAheadMessages(waiting).setLookAheadFull(isLookAheadFull());
         queues.addLongestTo(activity);
     }
 
@@ -258,7 +262,7 @@ final class KeyOrder implements PendingMessages.Listener {
     /** The oldest grant that the log has; null if there is none. */
     @Nullable
     Range nextCommitted() {
-        Range first = member.index().firstDueAfter(GRANTED - 1);
+        Range first = pending.firstGranted();
         return first != null && first.deadlineNanos() <= GRANTED + committedReport ? first : null;
     }
 

@@ -5,6 +5,7 @@ import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.MessageSet;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
 import io.stanchion.raftsm.delivery.state.StreamChange;
 import java.util.List;
 import java.util.Objects;
@@ -123,8 +124,7 @@ final class MatchCursor {
         window = new MatchWindow(member.position(), selectionEnd, member.rangeLimits(), lists);
         version = followers.version();
         mayHaveUnmatchedPending = !member.pending().isEmpty()
-                && (state.record().getFilterChanges() > 0
-                        || member.pending().ranges().stream().anyMatch(ScanRequest::isInferred));
+                && (state.record().getFilterChanges() > 0 || member.pending().next(Kind.INFERRED, 0) != null);
     }
 
     private static int nanosPerByte(SubjectFilter filter) {
@@ -247,7 +247,7 @@ final class MatchCursor {
                 window.selectionEnd(),
                 !window.isCounted() || window.isSelecting(),
                 rangesMax,
-                needsVerification ? member.pending().ranges() : List.of());
+                needsVerification ? member.pending().snapshot() : List.of());
         started.begin(request);
         return request;
     }

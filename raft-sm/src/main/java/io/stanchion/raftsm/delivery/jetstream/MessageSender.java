@@ -15,6 +15,7 @@ import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private long following;
 
     /** The sequences with new matches that one read has passed without sending them. */
-    private final PendingMessages passed = new PendingMessages();
+    private List<Range> passed = List.of();
 
     /** The collaborators of one member. */
     record Parts(
@@ -168,7 +169,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         if (first != null && order == null && isOneAtATime()) {
             first = first.first() == member.pending().first() ? first.part(first.first(), first.first()) : null;
         }
-        return first == null || member.rangeLimits().maySplit() || parts.redeliveries.nextDeadline() == Long.MAX_VALUE
+        return first == null
+                        || (first.size() == 1 && !isOneAtATime())
+                        || member.rangeLimits().maySplit()
+                        || parts.redeliveries.nextDeadline() == Long.MAX_VALUE
                 ? first
                 : null;
     }
@@ -270,7 +274,8 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long firstSequence = parts.sequences.last() + 1;
         Range lastKnown = requireNonNull(matches.atOrAfter(last));
         read(first, last, Math.min(lastKnown.last(), first + (long) READS_PER_LOAD * READ_SEQUENCES_MAX));
-        List<Range> unsent = passed.takeAll();
+        List<Range> unsent = passed;
+        passed = List.of();
         if (lastDone >= first) {
             maybeDelivered -= isFlagged ? parts.sequences.last() + 1 - firstSequence : 0;
             onFirstDelivery(first, firstSequence, unsent);
@@ -369,6 +374,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
 
     private void onPassed(long first, long last) {
         if (due == null) {
+            passed = passed.isEmpty() ? new ArrayList<>() : passed;
             passed.add(new Range(first, last, 0, 0, 0));
             for (Range range : parts.cursor.window().matches().within(first, last)) {
                 following -= range.size();

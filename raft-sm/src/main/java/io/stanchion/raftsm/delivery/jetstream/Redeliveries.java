@@ -1,5 +1,6 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
+import static io.stanchion.raftsm.delivery.state.PendingMessages.DEADLINE_STEP_NANOS;
 import static java.util.Objects.requireNonNull;
 
 import io.stanchion.proto.jetstream.ConsumerAck;
@@ -9,11 +10,13 @@ import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
 import io.stanchion.raftsm.delivery.state.PendingMessages;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
 import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.delivery.state.SequenceSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +30,16 @@ import org.jspecify.annotations.Nullable;
 final class Redeliveries {
     static final long DUE = 0;
 
-    /** Deadlines are rounded up to a multiple of this, so that messages delivered one by one share a range. */
-    private static final long DEADLINE_STEP_NANOS = 10_000_000L;
-
     /** Each report lists all exhausted ranges. Beyond this number the two oldest become one, with the messages between them. */
     static final int EXHAUSTED_RANGES_MAX = 32;
 
     /** Each exhausted message causes an advisory. The rest waits for the next step. */
     private static final int EXHAUSTED_PER_STEP_MAX = 1_024;
+
+    /** A step also ends after about this many expired ranges. Each page counts as {@link #EXPIRED_PER_PAGE} more. */
+    private static final int EXPIRED_PER_STEP = 4_096;
+
+    private static final int EXPIRED_PER_PAGE = 8;
 
     /** One large message can wait for each connection. After a failover, further ones wait for their deadline. */
     private static final int REPORTED_UNSENT_MAX = 16;
@@ -92,13 +97,14 @@ final class Redeliveries {
                 && changed.getBackoffNanosList().equals(former.getBackoffNanosList())) {
             return;
         }
-        for (Range range : pending.ranges()) {
-            long longer = waitNanos(range.redeliveries()) - waitNanos(former, range.redeliveries());
-            if (isOutstanding(range) && !range.isExhausted() && longer != 0) {
-                pending.remove(range.first(), range.last());
-                pending.add(range.withDeadline(range.deadlineNanos() + longer));
-                member.markChanged();
-            }
+        replaceOutstanding(range -> range.withDeadline(
+                range.deadlineNanos() + waitNanos(range.redeliveries()) - waitNanos(former, range.redeliveries())));
+    }
+
+    /** See {@link PendingMessages#replaceAll}. */
+    void replaceOutstanding(UnaryOperator<Range> change) {
+        if (pending.replaceAll(Kind.OUTSTANDING, change)) {
+            member.markChanged();
         }
     }
 
@@ -107,12 +113,8 @@ final class Redeliveries {
         if (config.getMaxDeliver() <= 0) {
             return;
         }
-        for (Range range : pending.ranges()) {
-            if (range.deadlineNanos() == DUE && range.failures() >= config.getMaxDeliver()) {
-                pending.remove(range.first(), range.last());
-                pending.add(range.unsent(DUE + 1));
-            }
-        }
+        pending.replaceAll(
+                Kind.DUE, range -> range.failures() >= config.getMaxDeliver() ? range.unsent(DUE + 1) : range);
     }
 
     /** How many messages have reached {@code max_deliver}. It is an upper bound after a part of a merged range was acknowledged or deleted. */
@@ -170,8 +172,7 @@ final class Redeliveries {
     /** The due range with the lowest sequence; null if none is due. */
     @Nullable
     Range firstDue() {
-        Range first = member.index().firstDueAfter(DUE - 1);
-        return first != null && first.deadlineNanos() == DUE ? first : null;
+        return pending.firstMarkedDue();
     }
 
     /** Removes and returns all due ranges. */
@@ -186,8 +187,8 @@ final class Redeliveries {
 
     /** When the next range becomes due; {@code Long.MAX_VALUE} if all are due already. */
     long nextDeadline() {
-        Range next = member.index().firstDueAfter(DUE);
-        return next == null || next.isQueued() ? Long.MAX_VALUE : next.deadlineNanos();
+        long next = pending.nextTimer();
+        return next >= PendingMessages.GRANTED ? Long.MAX_VALUE : next;
     }
 
     /** See {@link JetStreamConsumers#restartAckWait}. Without memory for a split, it applies to the whole range of the message. */
@@ -206,19 +207,28 @@ final class Redeliveries {
     /** Ends the deliveries whose deadline has passed, unless they still wait for their data. */
     void expire(long nowNanos) {
         long left = EXHAUSTED_PER_STEP_MAX;
-        while (nextDeadline() <= nowNanos && left > 0) {
-            Range range = requireNonNull(member.index().firstDueAfter(DUE));
-            long unsent = isOutstanding(range) ? sink.firstUnsent(member.id(), range.span()) : 0;
-            if (unsent != 0) {
-                restartAckWait(unsent, false, nowNanos + 1); // a backoff may be 0
-                continue;
+        for (int work = 0;
+                work < EXPIRED_PER_STEP && left > 0 && nextDeadline() <= nowNanos;
+                work += EXPIRED_PER_PAGE) {
+            List<Range> expired = pending.expiredOfOnePage(nowNanos);
+            for (int i = 0; i < expired.size() && left > 0; i++) {
+                left -= expire(expired.get(i), left, nowNanos);
             }
-            if (isLastAttempt(range)) {
-                range = range.take(range.first(), left);
-                left -= range.size();
-            }
-            end(range, DUE);
+            work += expired.size();
         }
+    }
+
+    /** Returns how many messages have had their last attempt. A part of the range may be left for the next call. */
+    private long expire(Range range, long exhaustedMax, long nowNanos) {
+        long unsent = isOutstanding(range) ? sink.firstUnsent(member.id(), range.span()) : 0;
+        if (unsent != 0) {
+            restartAckWait(unsent, false, nowNanos + 1); // a backoff may be 0
+            return 0;
+        }
+        boolean isLast = isLastAttempt(range);
+        Range ended = isLast ? range.take(range.first(), exhaustedMax) : range;
+        end(ended, DUE);
+        return isLast ? ended.size() : 0;
     }
 
     private boolean isLastAttempt(Range range) {
@@ -291,6 +301,7 @@ final class Redeliveries {
         long sequence = ack.getStreamSeq();
         Range range = pending.rangeContaining(sequence);
         if (range == null || (range.size() > 1 && !member.rangeLimits().maySplit())) {
+            member.onAcksIgnored(range == null ? 0 : 1);
             return false;
         } else if (awaitsDeadLetter(range) || sink.firstUnsent(member.id(), SequenceSpan.of(sequence, sequence)) != 0) {
             return true; // no client has a delivery that could end
@@ -327,11 +338,7 @@ final class Redeliveries {
 
     /** Makes some outstanding deliveries due without counting a failure, because they may not have arrived. */
     void repeat(Predicate<Range> which) {
-        for (Range range : pending.ranges()) {
-            if (isOutstanding(range) && !range.isExhausted() && which.test(range)) {
-                repeatPart(range);
-            }
-        }
+        replaceOutstanding(range -> which.test(range) ? withoutFailure(range, DUE) : range);
         expireDueBeyondLimit();
     }
 
@@ -345,16 +352,19 @@ final class Redeliveries {
     /** Continues with the messages that an earlier leader has found exhausted. They are owed a dead letter, or the limit has changed. */
     void takeOverExhausted(long nowNanos) {
         long dueNanos = member.hasSubscriber() ? nowNanos + RESENT_ACKS_NANOS : DUE;
-        for (Range range : pending.ranges()) {
-            if (awaitsDeadLetter(range)) {
-                member.markChanged();
-            } else if (range.isExhausted()) {
+        if (pending.next(Kind.EXHAUSTED, 0) != null) {
+            member.markChanged();
+        }
+        if (member.isShared()) {
+            for (Range range : pending.within(Kind.EXHAUSTED, 0, Long.MAX_VALUE)) {
                 pending.remove(range.first(), range.last());
                 if (!member.tryExhaust(range)) {
                     pending.add(withoutFailure(range, dueNanos));
                 }
-                member.markChanged();
             }
+        } else {
+            pending.replaceAll(
+                    Kind.EXHAUSTED, range -> awaitsDeadLetter(range) ? range : withoutFailure(range, dueNanos));
         }
         expireDueBeyondLimit();
     }
@@ -373,9 +383,10 @@ final class Redeliveries {
     /** Of the inferred messages, the delivered ones become due and the others are dropped. Without memory, only the first are dealt with. */
     void resolveInferred(ScanResult.Verification verification) {
         SequenceRanges delivered = verification.delivered();
-        List<Range> inferred = pending.within(0, verification.until()).stream()
-                .filter(this::isUnverified)
-                .toList();
+        if (verification.until() == 0 || member.isShared()) {
+            return;
+        }
+        List<Range> inferred = pending.within(Kind.INFERRED, 0, verification.until());
         for (Range range : inferred) {
             member.markChanged();
             for (long next = range.first(); next <= range.last(); ) {

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.delivery.state.RangePage;
 import java.util.List;
 
 /**
@@ -22,7 +23,7 @@ public record ScanRequest(
         long selectionEnd,
         boolean isCounting,
         int rangesMax,
-        List<Range> unverified) {
+        List<RangePage> unverified) {
     /** The start policies that skip messages. */
     public enum Selection {
         ALL,
@@ -32,6 +33,6 @@ public record ScanRequest(
 
     /** Whether a pending range only follows from an ack of a later message, so that it may contain messages that were skipped. */
     public static boolean isInferred(Range range) {
-        return range.term() == 0 && range.redeliveries() == 0 && range.failures() == 0;
+        return RangePage.Kind.INFERRED.includes(range);
     }
 }

@@ -2,7 +2,7 @@ package io.stanchion.raftsm.delivery.state;
 
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.JetStreamMemberRecord;
-import io.stanchion.raftsm.delivery.state.PendingMessages.Range;
+import io.stanchion.raftsm.budget.PendingCharge;
 import java.util.List;
 
 /**
@@ -23,13 +23,29 @@ public record JetStreamMemberState(
         long deliverableUntil,
         long lastStoredNanos,
         JetStreamMemberRecord record,
-        List<Range> pending) {
+        List<RangePage> pending) {
     /** Consumer sequences that are always reserved without acks. They cost nothing, because no message is flagged for them. */
     public static final long RESERVED_WITHOUT_ACKS = 1 << 16;
 
     public JetStreamMemberState withoutPending() {
         return new JetStreamMemberState(
                 id, account, stream, channel, streamVersion, deliverableUntil, lastStoredNanos, record, List.of());
+    }
+
+    /**
+     * Whether the pending messages of a member stay encoded, so that it can have millions. A durable of NATS Streaming moves all its ranges
+     * between members at once, and order per key keeps objects for each message.
+     */
+    public static boolean isCompact(long id, JetStreamMemberRecord record) {
+        return id == record.getConsumer() && record.getConfig().getOrderKeyCount() == 0;
+    }
+
+    /** Fills a set with the pending messages. The charge is that of the set. */
+    public void restoreTo(PendingMessages empty, PendingCharge charge) {
+        if (isCompact(id, record)) {
+            charge.makeCompact();
+        }
+        empty.restoreAll(pending);
     }
 
     public ConsumerConfig config() {

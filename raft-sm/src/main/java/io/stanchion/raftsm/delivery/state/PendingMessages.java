@@ -1,18 +1,18 @@
 package io.stanchion.raftsm.delivery.state;
 
 import io.stanchion.raftsm.budget.PendingCharge;
+import io.stanchion.raftsm.delivery.state.RangePage.Kind;
+import io.stanchion.raftsm.delivery.state.RangePage.Order;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that were delivered to one subscriber and not acknowledged yet, as ranges with the same deadline and history. Not thread-safe.
+ * Messages that were delivered to one subscriber and not acknowledged yet, as ranges with the same deadline and history. Not thread-safe,
+ * even for lookups, because most ranges are encoded (see {@link PagedRanges}).
  *
  * <p>A short range may have gaps (see {@link SequenceSpan}), so scattered acks cost one bit each. A gap is always a message that the consumer has
  * settled, and never one that is pending elsewhere. So the ranges of all members of a consumer do not overlap, and a range can move to
@@ -38,49 +38,50 @@ public final class PendingMessages {
     /** Later than any real deadline. Messages with the deadline {@code GRANTED + n} may be sent when the log has the leader's report number n. */
     public static final long GRANTED = 7L << 60;
 
-    private static final Listener NOBODY = new Listener() {
-        @Override
-        public void onAdded(Range range) {}
+    /** Deadlines are rounded up to a multiple of this, so that messages delivered one by one share a range, and deadlines take few bytes. */
+    public static final long DEADLINE_STEP_NANOS = 10_000_000L;
 
-        @Override
-        public void onRemoved(Range range) {}
-    };
+    private static final Listener NOBODY = (first, last) -> {};
 
-    /** By first sequence. */
-    private final TreeMap<Long, Range> ranges = new TreeMap<>();
+    private final PagedRanges ranges;
 
-    private final Listener listener;
-    private long size;
-
-    /** Is called after each change. A range that is modified is removed, and then its successors are added. */
+    /** Is called for each change, and must not use the ranges during the call. */
+    @FunctionalInterface
     public interface Listener {
+        /** Whole ranges within these sequences were added, removed or modified. */
+        void onChanged(long first, long last);
+
+        /** One of several pages is new, or has other content. */
+        default void onPageChanged(long start) {}
+
+        /** Also called for the first page when all ranges fit into it again. */
+        default void onPageRemoved(long start) {}
+    }
+
+    /** Gets each range. A range that is modified is removed, and then its successors are added. */
+    public interface Observer {
         void onAdded(Range range);
 
         void onRemoved(Range range);
     }
 
-    /** For ranges that are kept for a moment only, and not charged. */
+    /** For ranges that are not charged. */
     public PendingMessages() {
-        this(NOBODY);
+        ranges = new PagedRanges(null, NOBODY);
     }
 
-    public PendingMessages(Listener listener) {
-        this.listener = listener;
+    public PendingMessages(PendingCharge charge, Listener listener) {
+        ranges = new PagedRanges(charge, listener);
     }
 
     /** For ranges that are charged, and whose changes need not be followed. */
     public static PendingMessages chargedTo(PendingCharge charge) {
-        return new PendingMessages(new Listener() {
-            @Override
-            public void onAdded(Range range) {
-                charge.addRanges(1);
-            }
+        return new PendingMessages(charge, NOBODY);
+    }
 
-            @Override
-            public void onRemoved(Range range) {
-                charge.addRanges(-1);
-            }
-        });
+    /** Passes all further changes on. */
+    public void observe(Observer observer) {
+        ranges.observe(observer);
     }
 
     /**
@@ -111,7 +112,12 @@ public final class PendingMessages {
         }
 
         public long size() {
-            return span().size();
+            return last - first + 1 - (gaps == 0 ? 0 : Long.bitCount(gaps));
+        }
+
+        /** For the memory budget. A longer range also stores its length and its gaps. */
+        int weight() {
+            return first == last ? 1 : 2;
         }
 
         /** The messages within {@code from..to}. There must be at least one. */
@@ -205,33 +211,42 @@ public final class PendingMessages {
 
     /** The number of messages. */
     public long size() {
-        return size;
+        return ranges.messages();
     }
 
     public boolean isEmpty() {
-        return size == 0;
+        return ranges.count() == 0;
     }
 
-    /** A copy, in sequence order. */
+    /** A decoded copy, in sequence order. Too large for the pending messages of a {@link PendingCharge#makeCompact compact} consumer. */
     public List<Range> ranges() {
-        return List.copyOf(ranges.values());
+        return ranges.toList();
     }
 
     public int rangeCount() {
-        return ranges.size();
+        return ranges.count();
     }
 
-    /** A view of the ranges that begin within {@code from..to}, in sequence order. */
-    public Collection<Range> rangesBeginningIn(long from, long to) {
-        return Collections.unmodifiableCollection(
-                ranges.subMap(from, true, to, true).values());
+    /** An immutable copy, for {@link #restoreAll}. It decodes no page. */
+    public List<RangePage> snapshot() {
+        return ranges.snapshot();
     }
 
-    /** The ranges that begin at one of these sequences, in sequence order. */
-    public List<Range> rangesBeginningIn(SequenceRanges sequences) {
+    /** The page that {@link Listener#onPageChanged} has named. */
+    public RangePage page(long start) {
+        return ranges.page(start);
+    }
+
+    /** How often a page was decoded, which is the main cost of a large set. */
+    int decodedPages() {
+        return ranges.decodedPages();
+    }
+
+    /** The parts of the ranges that lie within these sequences, in sequence order. */
+    public List<Range> within(SequenceRanges sequences) {
         List<Range> found = new ArrayList<>();
         forEachOverlap(sequences, i -> {
-            found.addAll(rangesBeginningIn(sequences.first(i), sequences.last(i)));
+            found.addAll(within(sequences.first(i), sequences.last(i)));
             return i + 1;
         });
         return found;
@@ -245,7 +260,7 @@ public final class PendingMessages {
 
     /** {@code Long.MAX_VALUE} if nothing is pending. */
     public long first() {
-        return ranges.isEmpty() ? Long.MAX_VALUE : ranges.firstKey();
+        return ranges.first();
     }
 
     /** The range with this message; null if it is not pending. */
@@ -256,9 +271,13 @@ public final class PendingMessages {
 
     /** The parts of the ranges that lie within {@code first..last}, in sequence order. */
     public List<Range> within(long first, long last) {
+        return within(first, last, Integer.MAX_VALUE);
+    }
+
+    public List<Range> within(long first, long last, int rangesMax) {
         List<Range> parts = new ArrayList<>();
         Range range = atOrAfter(first);
-        while (range != null && range.first <= last) {
+        while (range != null && range.first <= last && parts.size() < rangesMax) {
             if (range.span().containsAny(first, last)) {
                 parts.add(range.part(first, last));
             }
@@ -267,27 +286,83 @@ public final class PendingMessages {
         return parts;
     }
 
+    /** The same for the ranges of one kind. It skips the pages that have none. */
+    public List<Range> within(Kind kind, long first, long last) {
+        List<Range> parts = new ArrayList<>();
+        for (Range range = atOrAfter(first);
+                range != null && range.first <= last;
+                range = ranges.next(kind, range.first, last)) {
+            if (kind.includes(range) && range.span().containsAny(first, last)) {
+                parts.add(range.part(first, last));
+            }
+        }
+        return parts;
+    }
+
     /** How many are pending of this message and later ones. */
     public long sizeFrom(long sequence) {
-        long count = size;
-        for (Range range : ranges.headMap(sequence).values()) {
-            count -= range.part(range.first, sequence - 1).size();
-        }
-        return count;
+        return sequence <= first()
+                ? size()
+                : size()
+                        - within(0, sequence - 1).stream()
+                                .mapToLong(Range::size)
+                                .sum();
     }
 
     /** The first range that ends with this sequence or later; null if there is none. */
     public @Nullable Range atOrAfter(long sequence) {
-        Map.Entry<Long, Range> entry = ranges.floorEntry(sequence);
-        if (entry == null || entry.getValue().last < sequence) {
-            entry = ranges.higherEntry(sequence);
-        }
-        return entry == null ? null : entry.getValue();
+        return ranges.atOrAfter(sequence);
     }
 
-    private @Nullable Range atOrBefore(long sequence) {
-        Map.Entry<Long, Range> entry = ranges.floorEntry(sequence);
-        return entry == null ? null : entry.getValue();
+    /** The last range that begins with this sequence or earlier; null if there is none. */
+    public @Nullable Range atOrBefore(long sequence) {
+        return ranges.atOrBefore(sequence);
+    }
+
+    /** The first range of this kind that begins after this sequence; null if there is none. */
+    public @Nullable Range next(Kind kind, long sequence) {
+        return ranges.next(kind, sequence, Long.MAX_VALUE);
+    }
+
+    /** {@code Long.MAX_VALUE} if nothing is pending. */
+    public long earliestDeadline() {
+        return ranges.leastKey(Order.DEADLINE);
+    }
+
+    /** Ranges whose deadline is {@code timeNanos} or earlier, the earliest first. All of them, unless there are more than {@code rangesMax}. */
+    public List<Range> due(long timeNanos, int rangesMax) {
+        List<Range> due = ranges.upTo(Order.DEADLINE, timeNanos, rangesMax);
+        return due.subList(0, Math.min(due.size(), rangesMax));
+    }
+
+    /** The first range with the deadline 0, by which JetStream marks due messages; null if there is none. */
+    public @Nullable Range firstMarkedDue() {
+        return ranges.first(Order.DEADLINE, 0);
+    }
+
+    /** The earliest deadline after 0; {@code Long.MAX_VALUE} if there is none. */
+    public long nextTimer() {
+        return ranges.leastKey(Order.TIMER);
+    }
+
+    /** The ranges with a deadline in {@code 1..timeNanos} from the page that has the earliest, sorted by deadline. */
+    public List<Range> expiredOfOnePage(long timeNanos) {
+        return ranges.upTo(Order.TIMER, timeNanos, 1);
+    }
+
+    /** The first range of the oldest grant; null if none is granted. */
+    public @Nullable Range firstGranted() {
+        return ranges.first(Order.GRANT, HELD - 1);
+    }
+
+    /** How many of the messages were delivered more than once. */
+    public long redeliveredMessages() {
+        return ranges.redeliveredMessages();
+    }
+
+    /** The first of the ranges that were redelivered most often; null if none was redelivered. */
+    public @Nullable Range mostRedelivered() {
+        return ranges.first(Order.MOST_REDELIVERED, 0);
     }
 
     /**
@@ -321,23 +396,23 @@ public final class PendingMessages {
         Range whole = added;
         Range before = requireNoOverlap(added);
         if (before != null && before.isContinuedBy(added)) {
-            drop(before);
+            ranges.remove(before);
             whole = whole.with(SequenceSpan.of(before.first, whole.last));
         }
-        Range after = ranges.get(added.last + 1);
+        Range after = atOrAfter(added.last + 1);
         if (after != null && added.isContinuedBy(after)) {
-            drop(after);
+            ranges.remove(after);
             whole = whole.with(SequenceSpan.of(whole.first, after.last));
         }
-        put(whole);
+        ranges.add(whole);
     }
 
     /** Like {@link #add}, if the consumer has settled all messages between the previous range and this one. They may become gaps. */
     public void addAfterSettled(Range added) {
         Range before = requireNoOverlap(added);
         if (before != null && before.hasSameHistory(added) && SequenceSpan.fitsBitmap(before.first, added.last)) {
-            drop(before);
-            put(before.with(before.span().followedBy(added.span())));
+            ranges.remove(before);
+            ranges.add(before.with(before.span().followedBy(added.span())));
         } else {
             add(added);
         }
@@ -346,7 +421,36 @@ public final class PendingMessages {
     /** Like {@link #add}, without merging. So a copy has the same ranges as its original, and is charged the same. */
     public void restore(Range range) {
         requireNoOverlap(range);
-        put(range);
+        ranges.add(range);
+    }
+
+    /** Fills an empty set from a {@link #snapshot}. The listener is not called. */
+    public void restoreAll(List<RangePage> snapshot) {
+        ranges.restore(snapshot);
+    }
+
+    /**
+     * Replaces all that is pending of these sequences, in one pass over the pages.
+     *
+     * @param present in sequence order, and each within one range of the sequences
+     */
+    public void replace(SequenceRanges sequences, List<Range> present) {
+        int next = 0;
+        for (int i = 0; i < sequences.ranges(); i++) {
+            remove(sequences.first(i), sequences.last(i));
+            for (; next < present.size() && present.get(next).last <= sequences.last(i); next++) {
+                restore(present.get(next));
+            }
+        }
+    }
+
+    /**
+     * Modifies the ranges of one kind in place. It decodes only the pages that have any. Returns whether a range has changed.
+     *
+     * @param change must keep the sequences and the redeliveries, and must not use this set
+     */
+    public boolean replaceAll(Kind kind, UnaryOperator<Range> change) {
+        return ranges.replaceAll(kind, change);
     }
 
     /** Returns the range before this one, if any. */
@@ -362,18 +466,19 @@ public final class PendingMessages {
 
     /** Removes the pending part of {@code first..last}, and leaves no range across it. Returns the number of removed messages. */
     public long remove(long first, long last) {
-        long sizeBefore = size;
+        long sizeBefore = size();
+        ranges.removeInnerPages(first, last);
         for (Range range = atOrAfter(first); range != null && range.first <= last; range = atOrAfter(first)) {
-            drop(range);
+            ranges.remove(range);
             if (range.first < first) {
-                put(range.part(range.first, first - 1));
+                ranges.add(range.part(range.first, first - 1));
             }
             if (last < range.last) {
-                put(range.part(last + 1, range.last));
+                ranges.add(range.part(last + 1, range.last));
                 break;
             }
         }
-        return sizeBefore - size;
+        return sizeBefore - size();
     }
 
     /** Like {@link #remove}, for each of these ranges. */
@@ -387,7 +492,7 @@ public final class PendingMessages {
      * @param maySplit whether there is memory for one more range. If not, messages in the middle of a range stay
      */
     public long removeAll(SequenceRanges sequences, BooleanSupplier maySplit) {
-        long sizeBefore = size;
+        long sizeBefore = size();
         forEachOverlap(sequences, i -> {
             Range before = atOrBefore(sequences.first(i) - 1);
             if (before == null || before.last <= sequences.last(i) || maySplit.getAsBoolean()) {
@@ -395,7 +500,7 @@ public final class PendingMessages {
             }
             return i + 1;
         });
-        return sizeBefore - size;
+        return sizeBefore - size();
     }
 
     /**
@@ -404,9 +509,9 @@ public final class PendingMessages {
      * @param maySplit whether there is memory for one more range. If not, messages in the middle of a long range stay pending
      */
     public long settle(SequenceRanges done, BooleanSupplier maySplit) {
-        long sizeBefore = size;
+        long sizeBefore = size();
         forEachOverlap(done, i -> settleNext(done, i, maySplit));
-        return sizeBefore - size;
+        return sizeBefore - size();
     }
 
     /** Settles the range of {@code done} with this index, and perhaps later ones. Returns the next index. */
@@ -432,8 +537,8 @@ public final class PendingMessages {
             left = left.without(done.first(next), done.last(next));
         }
         if (left.gaps() != range.gaps) {
-            drop(range);
-            put(range.with(left));
+            ranges.remove(range);
+            ranges.add(range.with(left));
         }
         return next;
     }
@@ -443,13 +548,13 @@ public final class PendingMessages {
         SequenceSpan head = range.span().take(range.first, SequenceSpan.BITMAP_LENGTH);
         SequenceSpan tail = SequenceSpan.of(range.last - SequenceSpan.BITMAP_LENGTH + 1, range.last);
         if (last < head.last()) {
-            drop(range);
-            put(range.with(head.without(first, last)));
-            put(range.part(head.last() + 1, range.last));
+            ranges.remove(range);
+            ranges.add(range.with(head.without(first, last)));
+            ranges.add(range.part(head.last() + 1, range.last));
         } else if (first > tail.first()) {
-            drop(range);
-            put(range.part(range.first, tail.first() - 1));
-            put(range.with(tail.without(first, last)));
+            ranges.remove(range);
+            ranges.add(range.part(range.first, tail.first() - 1));
+            ranges.add(range.with(tail.without(first, last)));
         } else {
             remove(first, last);
         }
@@ -461,8 +566,8 @@ public final class PendingMessages {
         forEachOverlap(done, i -> {
             Range range = rangeContaining(done.first(i));
             if (range != null) {
-                drop(range);
-                put(range.withIgnoredAck());
+                ranges.remove(range);
+                ranges.add(range.withIgnoredAck());
                 ignored[0] += done.last(i) - done.first(i) + 1;
             }
             return i + 1;
@@ -472,33 +577,21 @@ public final class PendingMessages {
 
     /** Removes messages that are not stored any more. Returns whether there were any. */
     public boolean dropBelow(long firstStored) {
-        return size > 0 && ranges.firstKey() < firstStored && remove(0, firstStored - 1) > 0;
+        return first() < firstStored && remove(0, firstStored - 1) > 0;
     }
 
     /** Removes all ranges, and returns them in sequence order. */
     public List<Range> takeAll() {
         List<Range> all = ranges();
-        all.forEach(this::drop);
+        all.forEach(ranges::remove);
         return all;
-    }
-
-    private void put(Range range) {
-        ranges.put(range.first, range);
-        size += range.size();
-        listener.onAdded(range);
-    }
-
-    private void drop(Range range) {
-        ranges.remove(range.first);
-        size -= range.size();
-        listener.onRemoved(range);
     }
 
     /** Moves the deadlines that are times. They stay positive, because JetStream marks due messages with 0. */
     public void moveDeadlines(long byNanos) {
-        for (Range range : takeAll()) {
+        replaceAll(Kind.ANY, range -> {
             long deadline = range.deadlineNanos();
-            restore(deadline > 0 && deadline < GRANTED ? range.withDeadline(Math.max(1, deadline + byNanos)) : range);
-        }
+            return deadline > 0 && deadline < GRANTED ? range.withDeadline(Math.max(1, deadline + byNanos)) : range;
+        });
     }
 }

@@ -3,9 +3,6 @@ package io.stanchion.raftsm.delivery.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stanchion.raftsm.budget.BudgetOwner;
-import io.stanchion.raftsm.budget.MemoryBudget;
-import io.stanchion.raftsm.delivery.PendingIndex;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -13,9 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class PendingMessagesTest {
-    private final PendingIndex index = new PendingIndex(
-            new MemoryBudget().newPendingCharge(new BudgetOwner("", "ann", 0)), new UnreportedChanges());
-    private final PendingMessages pending = new PendingMessages(index);
+    private final PendingMessages pending = new PendingMessages();
 
     private static PendingMessages.Range range(long first, long last, long deadline) {
         return new PendingMessages.Range(first, last, deadline, 0, 1);
@@ -52,10 +47,10 @@ final class PendingMessagesTest {
         pending.add(range(5, 5, 50));
         pending.add(range(7, 7, 90));
 
-        assertThat(index.due(70, 4)).containsExactly(range(3, 3, 50), range(5, 5, 50), range(1, 1, 70));
-        assertThat(index.earliestDeadline()).isEqualTo(50);
+        assertThat(pending.due(70, 4)).containsExactly(range(3, 3, 50), range(5, 5, 50), range(1, 1, 70));
+        assertThat(pending.earliestDeadline()).isEqualTo(50);
         pending.takeAll();
-        assertThat(index.earliestDeadline()).isEqualTo(Long.MAX_VALUE);
+        assertThat(pending.earliestDeadline()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
