@@ -62,10 +62,12 @@ class SlowCountTest extends JetStreamConsumerFixture {
 
         countFor(1);
         pull("p", batch(1));
+        countFor(1);
 
         assertThat(replies.get(0).getConsumers(0).getNumPending()).isEqualTo(5);
         assertThat(leader.limitCounters.count(Limit.PENDING_COUNT)).isOne();
         assertThat(after(0)).containsExactly("p 1 x1 #1 +2");
+        assertThat(leader.cancelledScans).isZero();
     }
 
     @Test
@@ -104,5 +106,17 @@ class SlowCountTest extends JetStreamConsumerFixture {
         assertThat(replies)
                 .extracting(QueryReply::getError)
                 .containsExactly(JetStreamError.CONSUMER_NOT_FOUND.toProto());
+    }
+
+    @Test
+    void shouldStopCountingAfterAnUpperBoundUntilAClientPulls() {
+        create(ephemeral());
+        ask(Query.newBuilder().setMayEstimate(true));
+        countFor(3);
+        assertThat(leader.cancelledScans).isOne();
+
+        pull("p", batch(1));
+
+        assertThat(after(0)).containsExactly("p 1 x1 #1 +2");
     }
 }

@@ -75,7 +75,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     /** Queries that wait for the count of the cursor. The gateways limit their number. */
     private List<WaitingQuery> awaitingCount = new ArrayList<>(0);
 
-    private long queryPollNanos;
+    private long queryPollNanos = Long.MAX_VALUE;
+    private boolean wasPulled;
 
     /** Requests with acks that wait for the end of a recall. */
     private final List<Runnable> deferredAcks = new ArrayList<>();
@@ -404,6 +405,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             refusal = StatusMessage.OF_ANOTHER_USER;
         } else if (receivers instanceof WaitingPulls pulls && !member.isHeldBySubscriber()) {
             member.takeFromOffline();
+            wasPulled = true;
             activeNanos = now;
             refusal = StatusMessage.ofExceededLimit(request, state.config());
             refusal = refusal != null ? refusal : PriorityGroup.refusalOf(request, state.config());
@@ -623,7 +625,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         redeliveries.expire(now);
         deadLetters.onTimer(now);
-        if (!awaitingCount.isEmpty() && (now >= queryPollNanos || now >= inactiveNanos())) {
+        if (now >= queryPollNanos || (!awaitingCount.isEmpty() && now >= inactiveNanos())) {
             pollQueries(now);
         }
         if (now >= stallNanos()) {
@@ -710,7 +712,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         timer = Math.min(timer, prefetch.nextTimer());
         timer = Math.min(timer, order == null ? Long.MAX_VALUE : order.nextTimer());
         timer = Math.min(timer, deadLetters.nextTimer());
-        timer = Math.min(timer, awaitingCount.isEmpty() ? Long.MAX_VALUE : queryPollNanos);
+        timer = Math.min(timer, queryPollNanos);
         timer = Math.min(timer, stallNanos());
         timer = Math.min(
                 timer, receivers.isActive() && isPendingMemoryFull() ? now + MEMORY_RETRY_NANOS : Long.MAX_VALUE);
@@ -724,6 +726,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (cursor.window().isCounted()) {
             awaitingCount.forEach(this::answer); // after an exception, the suspension ends the rest
             takeQueries();
+            queryPollNanos = Long.MAX_VALUE;
         }
     }
 
@@ -737,11 +740,13 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         waiting.onInfo.accept(waiting.query.getConsumerInfo().getAsCreated() && asCreated != null ? asCreated : info());
     }
 
-    /** The count of a durable consumer continues without a caller, so that a client that times out and asks again finally gets an answer. */
+    /** If a consumer is durable or has had a pull, its count continues without a caller, so that a client that times out and asks again finally gets an answer. */
     private void pollQueries(long nowNanos) {
-        queryPollNanos = nowNanos + QUERY_POLL_NANOS;
         awaitingCount.removeIf(waiting -> !waiting.isAwaited.getAsBoolean());
+        // One more poll follows an estimate, because its caller may have gone.
+        queryPollNanos = awaitingCount.isEmpty() ? Long.MAX_VALUE : nowNanos + QUERY_POLL_NANOS;
         if (awaitingCount.isEmpty()
+                && !wasPulled
                 && !receivers.isActive()
                 && state.config().getDurableName().isEmpty()) {
             cursor.cancelScan();
