@@ -111,6 +111,7 @@ public final class JetStreamLeader implements JetStreamSink {
     private final Map<Long, Long> timers = new TreeMap<>();
     private final Map<Long, BooleanSupplier> watches = new TreeMap<>();
     private final Map<String, ForwardedReport> forwarded;
+    private final Map<Long, Integer> openScans = new TreeMap<>();
     private int openedBuffers;
     private long lastSender;
     private List<Runnable> awaitingReport = new ArrayList<>();
@@ -440,34 +441,37 @@ public final class JetStreamLeader implements JetStreamSink {
     @Override
     public void cancelScan(long member) {
         cancelledScans++;
-        otherThreads.clear(); // such tests have one consumer
+        openScans.remove(member);
     }
 
     @Override
     public void scan(
             long member, Supplier<ScanRequest> onStarted, Runnable onInterrupted, Consumer<ScanResult> onResult) {
-        Runnable finish = () -> startScan(member, onStarted, request -> {
-            ScanResult result = ConsumerScan.run(request, log.content(), WorkBudget.unlimited());
-            otherThreads.add(() -> onResult.accept(result));
+        int number = ++scans;
+        openScans.put(member, number);
+        Executor steps = step -> unlessGone(member, () -> {
+            if (openScans.getOrDefault(member, 0) == number) {
+                step.run();
+            }
         });
-        if (++scans % 3 == 0) { // these exceed their first turn
-            startScan(member, onStarted, request -> {
-                if (consumers.ownerOf(member) != null) {
-                    onInterrupted.run();
-                    finish.run();
-                }
+        Runnable finish = () -> startScan(steps, onStarted, request -> {
+            ScanResult result = ConsumerScan.run(request, log.content(), WorkBudget.unlimited());
+            steps.execute(() -> onResult.accept(result));
+        });
+        if (number % 3 == 0) { // these exceed their first turn
+            startScan(steps, onStarted, request -> {
+                onInterrupted.run();
+                finish.run();
             });
         } else {
             finish.run();
         }
     }
 
-    private void startScan(long member, Supplier<ScanRequest> onStarted, Consumer<ScanRequest> scan) {
-        otherThreads.add(() -> {
-            if (consumers.ownerOf(member) != null) {
-                ScanRequest request = onStarted.get();
-                otherThreads.add(() -> scan.accept(request));
-            }
+    private static void startScan(Executor steps, Supplier<ScanRequest> onStarted, Consumer<ScanRequest> scan) {
+        steps.execute(() -> {
+            ScanRequest request = onStarted.get();
+            steps.execute(() -> scan.accept(request));
         });
     }
 

@@ -6,6 +6,7 @@ import io.stanchion.limit.Limit;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ConsumerConfig;
 import io.stanchion.proto.jetstream.ConsumerQuery;
+import io.stanchion.proto.jetstream.ListQuery;
 import io.stanchion.proto.jetstream.Query;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.ArrayList;
@@ -113,10 +114,38 @@ class SlowCountTest extends JetStreamConsumerFixture {
         create(ephemeral());
         ask(Query.newBuilder().setMayEstimate(true));
         countFor(3);
+        assertThat(leader.listPassively().getConsumers(0).getNumPending()).isEqualTo(5);
         assertThat(leader.cancelledScans).isOne();
 
         pull("p", batch(1));
 
         assertThat(after(0)).containsExactly("p 1 x1 #1 +2");
+    }
+
+    @Test
+    void shouldCountAgainWithoutWaitingForAnObsoleteScan() {
+        create(ephemeral());
+        ask(Query.newBuilder());
+        leader.runOtherThread();
+
+        put(ephemeral().setFilterSubject("*.b"));
+        leader.takeEffects();
+
+        assertThat(leader.cancelledScans).isOne();
+        assertThat(leader.scans).isEqualTo(2);
+        leader.runUntilIdle();
+        assertThat(replies.get(0).getConsumers(0).getNumPending()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldListTheProgressOfAConsumerThatIsResetWhileItCounts() {
+        create(explicit());
+        leader.query(Query.newBuilder().setConsumers(ListQuery.newBuilder().setLimit(1)), replies::add);
+
+        leader.apply(StreamLog.reset("C", 4));
+        leader.takeEffects();
+        leader.runUntilIdle();
+
+        assertThat(replies.get(0).getConsumers(0).getNumPending()).isEqualTo(2);
     }
 }

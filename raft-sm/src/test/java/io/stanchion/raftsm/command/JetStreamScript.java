@@ -347,7 +347,7 @@ final class JetStreamScript implements JetStreamSink {
 
     @Override
     public void cancelScan(long member) {
-        throw new AssertionError("all queries of a script are awaited");
+        // All queries are awaited, so only a scan that has begun is cancelled. Here it has then finished too.
     }
 
     @Override

@@ -77,6 +77,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     private long queryPollNanos = Long.MAX_VALUE;
     private boolean wasPulled;
+    private boolean wasEstimated;
 
     /** Requests with acks that wait for the end of a recall. */
     private final List<Runnable> deferredAcks = new ArrayList<>();
@@ -515,7 +516,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (!isNew) { // otherwise it is counting, or its creator has gone
             cursor.requireCount();
         }
-        return knownInfo();
+        return isNew && wasEstimated ? withUpperBound(knownInfo()) : knownInfo();
     }
 
     private ConsumerInfo info() {
@@ -775,7 +776,11 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                         state.account(),
                         state.stream(),
                         state.record().getName());
-        ConsumerInfo known = info();
+        wasEstimated = true;
+        return withUpperBound(info());
+    }
+
+    private ConsumerInfo withUpperBound(ConsumerInfo known) {
         long unread = Math.max(0, member.lastStored() - Math.max(member.position(), member.firstStored() - 1));
         return known.toBuilder()
                 .setNumPending(known.getNumPending() - cursor.window().count() + unread)

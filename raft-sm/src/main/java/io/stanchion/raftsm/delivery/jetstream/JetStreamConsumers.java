@@ -484,13 +484,22 @@ public final class JetStreamConsumers {
                 onReply.accept(reply.addAllConsumers(infos.values()).build());
             }
         };
-        for (JetStreamMemberState state : page) {
-            withMember(
-                    state.id(),
-                    demand -> demand.query(query, isAwaited, onInfo, () -> onInfo.accept(withoutProgress(state))));
-            if (isolation.isSuspended(state.id())) {
-                onInfo.accept(withoutProgress(state));
-            }
+        page.forEach(state -> describeListed(state, query, isAwaited, onInfo));
+    }
+
+    /** If the consumer is reset before its count is known, its successor answers. */
+    private void describeListed(
+            JetStreamMemberState state, Query query, BooleanSupplier isAwaited, Consumer<ConsumerInfo> onInfo) {
+        JetStreamConsumer demand =
+                find(of(state.account(), query.getStream()).get(state.record().getName()));
+        if (demand == null) {
+            onInfo.accept(withoutProgress(state));
+            return;
+        }
+        Runnable onEnded =
+                () -> sink.afterScans(demand.member().owner(), () -> describeListed(state, query, isAwaited, onInfo));
+        if (!isolation.run(demand.member().id(), () -> demand.query(query, isAwaited, onInfo, onEnded))) {
+            onInfo.accept(withoutProgress(state));
         }
     }
 

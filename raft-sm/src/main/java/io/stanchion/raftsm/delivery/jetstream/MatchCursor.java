@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * matches in version 9. If the result arrives at version 8, it waits for version 9; otherwise that change would count twice. If it arrives at
  * version 11, the changes 10 and 11 are applied to it. With three new matches and one removed, the count is 502.
  *
- * <p>Invariants: there is at most one scan. A running scan has recorded every change since it began; in any other state it holds none.
+ * <p>Invariants: there is at most one scan. A running scan has recorded every change since it began; a waiting one holds none.
  */
 final class MatchCursor {
     /** At most twelve scans run at a time. */
@@ -57,22 +57,12 @@ final class MatchCursor {
         void onSkippedChanges(long firstStored);
     }
 
-    private enum ScanState {
-        /** Waits for a thread, at first or after it was suspended. It has no request yet, so nothing can outdate it. */
-        WAITING,
-        /** Reads the stream, or has a result that waits for its version. */
-        RUNNING,
-        /** The window was invalidated after the scan began. The result will be dropped. */
-        OBSOLETE
-    }
-
     /** A scan whose result is not installed yet. */
     private static final class Scan {
         @Nullable
         ChangesDuringScan changes;
 
-        ScanState state = ScanState.WAITING;
-
+        /** Null while the scan waits for a thread, at first or after it was suspended. Nothing can outdate it then. */
         @Nullable
         ScanRequest request;
 
@@ -80,9 +70,8 @@ final class MatchCursor {
         ScanResult result;
 
         void begin(ScanRequest begun) {
-            assert state == ScanState.WAITING && changes == null : state;
+            assert request == null && changes == null;
             changes = new ChangesDuringScan(CHANGES_BYTES_MAX, begun.selectionEnd());
-            state = ScanState.RUNNING;
             request = begun;
         }
 
@@ -93,8 +82,7 @@ final class MatchCursor {
             return Objects.requireNonNull(changes).tryAdd(matched);
         }
 
-        void stop(ScanState next) {
-            state = next;
+        void stop() {
             request = null;
             changes = null;
         }
@@ -151,7 +139,7 @@ final class MatchCursor {
 
     /** Whether a change concerns this cursor even if none of its messages matches the filter. */
     boolean needsAllChanges() {
-        return (scan != null && scan.state != ScanState.WAITING)
+        return isScanning()
                 || member.isShared()
                 || (mayHaveUnmatchedPending && !member.pending().isEmpty());
     }
@@ -181,9 +169,11 @@ final class MatchCursor {
         abandonScan();
     }
 
+    /** The consumer starts the next scan. Not at once: the caller may be in the middle of a change. */
     private void abandonScan() {
-        if (scan != null && scan.state == ScanState.RUNNING) {
-            scan.stop(ScanState.OBSOLETE);
+        if (isScanning()) {
+            dropScan();
+            sink.armTimer(member.id(), 0);
         }
     }
 
@@ -218,9 +208,9 @@ final class MatchCursor {
         }
     }
 
-    /** Whether a scan has begun, and its result will be used. */
+    /** Whether a scan reads the stream, or has a result that waits for its version. */
     boolean isScanning() {
-        return scan != null && scan.state == ScanState.RUNNING;
+        return scan != null && scan.request != null;
     }
 
     private void startScan() {
@@ -254,7 +244,7 @@ final class MatchCursor {
 
     /** A scan that waits holds no memory. */
     private void suspend(Scan interrupted) {
-        interrupted.stop(ScanState.WAITING);
+        interrupted.stop();
         window.releaseCharge();
         follow();
     }
@@ -265,8 +255,7 @@ final class MatchCursor {
         if (finished == null || result == null) {
             return;
         }
-        boolean isUsable = finished.state != ScanState.OBSOLETE
-                && Objects.requireNonNull(finished.changes).canUpdate(result.version());
+        boolean isUsable = Objects.requireNonNull(finished.changes).canUpdate(result.version());
         if (isUsable && result.version() > followers.version()) {
             return;
         }
@@ -282,10 +271,14 @@ final class MatchCursor {
     /** Stops counting, until the count is required again. */
     void cancelScan() {
         if (scan != null && !window.isCounted()) {
-            sink.cancelScan(member.id());
-            scan = null;
-            window.releaseCharge();
+            dropScan();
         }
+    }
+
+    private void dropScan() {
+        sink.cancelScan(member.id());
+        scan = null;
+        window.releaseCharge();
     }
 
     /** Ignores a running scan from now on. */
@@ -324,7 +317,7 @@ final class MatchCursor {
             window.invalidate(); // the number of the removed matches is unknown
             abandonScan();
         }
-        if (scan != null && scan.state == ScanState.RUNNING && !scan.tryRecord(change, filter)) {
+        if (scan != null && scan.request != null && !scan.tryRecord(change, filter)) {
             onMissedChange();
         }
         if (window.isCounted()) {
@@ -339,6 +332,5 @@ final class MatchCursor {
         needsVerification = true;
         window.invalidate();
         abandonScan();
-        installScan();
     }
 }
