@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.flow.OutputBacklog;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.router.AnnouncedPath;
 import io.stanchion.gateway.core.router.NextHop;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * of frames in the mesh would delay the messages of all accounts by seconds.
  *
  * <p>Streams take turns in each queue. Some slots are reserved for streams that run no query, so slow queries hold up only their own stream.
+ * Searches have a queue of their own, so they hold up no get by sequence or key.
  */
 final class QueryPacer implements OutputBacklog {
     /** Each may add 1 MB to a queue, in which the messages of other accounts wait behind it. */
@@ -50,22 +52,25 @@ final class QueryPacer implements OutputBacklog {
     static final int OFFLOADED_BYTES_MAX = 1 << 20;
 
     /** A query that has waited this long behind a failed one fails too, so that its client learns the reason. */
-    private static final long FAILING_NANOS = TimeUnit.SECONDS.toNanos(3);
+    static final long FAILING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A client that reconnects keeps its inbox, and still waits. */
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int CONGESTED_QUERIES = 256;
+    private static final int CONGESTED_SEARCHES = 1024;
     private static final long POLL_MILLIS = 2;
 
     private final JetStreamContext context;
     private final Semaphore unpaced = new Semaphore(API_RUNNING_MAX);
-    private final SharedSearches searches = new SharedSearches(this::execute);
+    private final SharedSearches searches;
+    private final SearchBacklog searchBacklog = new SearchBacklog();
     private final AtomicLong leaderFailures = new AtomicLong();
     private final AtomicLong storageFailures = new AtomicLong();
 
     // Guarded by this. The paths take turns, so a congested path holds up only its own queries.
     private final FairQueue<Waiting> queue = newQueue(RUNNING_MAX, RUNNING_MAX);
+    private final FairQueue<Waiting> remoteSearches = newQueue(RUNNING_MAX, RUNNING_MAX);
     private final FairQueue<Waiting> offloaded = newQueue(RUNNING_MAX, RUNNING_MAX);
     private final FairQueue<Waiting> burst = newQueue(2 * API_RUNNING_MAX, API_RUNNING_MAX);
     private long offloadedBytes;
@@ -82,6 +87,7 @@ final class QueryPacer implements OutputBacklog {
 
     QueryPacer(JetStreamContext context) {
         this.context = context;
+        searches = new SharedSearches(this::execute, () -> context.router().nanoTime());
     }
 
     private static FairQueue<Waiting> newQueue(int shared, int perFlow) {
@@ -103,14 +109,13 @@ final class QueryPacer implements OutputBacklog {
             Runnable onStarted,
             Responder responder,
             BiConsumer<BooleanSupplier, Responder> sendLocal) {
-        long since = context.router().nanoTime();
-        BooleanSupplier isAwaited = () -> context.router().nanoTime() - since < RECONNECT_NANOS
-                || (to != null && to.hasInterest(context.router()));
+        BooleanSupplier isAwaited = new CallerPresence(to);
         AnnouncedPath path = remotePath(to);
         if (path != null) {
             new PacedQuery(to, path, path.connection(), request, isAwaited, responder).submit(onStarted);
         } else if (SharedSearches.isSearch(request.getRead())) {
-            searches.add(request, new SharedSearches.Caller(isAwaited, responder, sendLocal));
+            searches.add(
+                    request, new SharedSearches.Caller(context.router().nanoTime(), isAwaited, responder, sendLocal));
         } else {
             sendLocal.accept(isAwaited, responder);
         }
@@ -152,8 +157,54 @@ final class QueryPacer implements OutputBacklog {
                 : null;
     }
 
+    private boolean hasInterest(@Nullable ReplyAddress to) {
+        return to != null && to.hasInterest(context.router());
+    }
+
+    /** True until all polls have found no subscriber of an inbox for {@link #RECONNECT_NANOS}. */
+    private final class CallerPresence implements BooleanSupplier {
+        private final @Nullable ReplyAddress to;
+        private boolean isAbsent;
+        private long absentSinceNanos;
+
+        CallerPresence(@Nullable ReplyAddress to) {
+            this.to = to;
+        }
+
+        @Override
+        public synchronized boolean getAsBoolean() {
+            long now = context.router().nanoTime();
+            if (!isAbsent) {
+                absentSinceNanos = now;
+            }
+            isAbsent = !hasInterest(to);
+            return !isAbsent || now - absentSinceNanos < RECONNECT_NANOS;
+        }
+    }
+
+    /** Pauses only the clients that send many searches. */
+    private final class SearchBacklog implements OutputBacklog {
+        @Override
+        public boolean isCongested() {
+            synchronized (QueryPacer.this) {
+                return remoteSearches.size() >= CONGESTED_SEARCHES;
+            }
+        }
+
+        @Override
+        public Limit limit() {
+            return Limit.QUERY_BACKLOG;
+        }
+
+        @Override
+        public boolean isFull() {
+            return false;
+        }
+    }
+
     /** A query on its way through one queue, and possibly through that for object storage. */
     private final class PacedQuery {
+        private final @Nullable ReplyAddress to;
         private final @Nullable AnnouncedPath path;
 
         /** The connection of the path, or else the user. Flows take turns. */
@@ -163,6 +214,7 @@ final class QueryPacer implements OutputBacklog {
         private final BooleanSupplier isAwaited;
         private final Responder responder;
         private final long bytes;
+        private volatile boolean wasPostponed;
 
         PacedQuery(
                 @Nullable ReplyAddress to,
@@ -171,6 +223,7 @@ final class QueryPacer implements OutputBacklog {
                 LeaderRequest request,
                 BooleanSupplier isAwaited,
                 Responder responder) {
+            this.to = to;
             this.isAwaited = isAwaited;
             this.path = path;
             this.request = request;
@@ -180,8 +233,14 @@ final class QueryPacer implements OutputBacklog {
         }
 
         void submit(Runnable onStarted) {
-            enqueue(queue, withoutObjectStorage(), leaderFailures, onStarted, this::onLocalReply);
-            Backpressure.onAdded(QueryPacer.this, OVERHEAD_BYTES);
+            boolean isSearch = SharedSearches.isSearch(request.getRead());
+            enqueue(
+                    isSearch ? remoteSearches : queue,
+                    withoutObjectStorage(),
+                    leaderFailures,
+                    onStarted,
+                    this::onLocalReply);
+            Backpressure.onAdded(isSearch ? searchBacklog : QueryPacer.this, OVERHEAD_BYTES);
             startReady();
         }
 
@@ -206,6 +265,9 @@ final class QueryPacer implements OutputBacklog {
                     next.respond(onOverloaded(), onAnswered);
                 } else if (waited > FAILING_NANOS && !isAwaited.getAsBoolean()) {
                     next.respond(failure(LeaderReply.Failure.ABANDONED), onAnswered);
+                } else if (waited > FAILING_NANOS && !wasPostponed && !hasInterest(to)) {
+                    postpone(() -> enqueue(line, sent, failures, onStarted, next), next);
+                    onAnswered.run();
                 } else if (QueryBacklog.isStale(waited, () -> sizeOf(line, stream, flow))) {
                     context.router()
                             .limitCounters()
@@ -214,7 +276,10 @@ final class QueryPacer implements OutputBacklog {
                 } else {
                     onStarted.run();
                     context.leader().call(sent, isAwaited, reply -> {
-                        if (reply.getFailure() == LeaderReply.Failure.UNAVAILABLE) {
+                        // A failure on the leader concerns other queries only if they all need object storage.
+                        if (sent.getLocalOnly()
+                                ? LeaderRpcClient.isTimeout(reply)
+                                : reply.getFailure() == LeaderReply.Failure.UNAVAILABLE) {
                             failures.incrementAndGet();
                         }
                         next.respond(reply, onAnswered);
@@ -224,6 +289,20 @@ final class QueryPacer implements OutputBacklog {
             synchronized (QueryPacer.this) {
                 line.add(stream, flow, waiting);
             }
+        }
+
+        /** Waits for a reconnect without a slot. Otherwise each query that a client has left behind would run for that long. */
+        private void postpone(Runnable enqueueAgain, Responder next) {
+            wasPostponed = true;
+            Runnable resume = () -> {
+                if (isAwaited.getAsBoolean()) {
+                    enqueueAgain.run();
+                    startReady();
+                } else {
+                    next.respond(failure(LeaderReply.Failure.ABANDONED), () -> {});
+                }
+            };
+            context.timers().schedule(TimeUnit.NANOSECONDS.toMillis(RECONNECT_NANOS), () -> execute(resume));
         }
 
         private void onLocalReply(LeaderReply reply, Runnable onAnswered) {
@@ -278,13 +357,13 @@ final class QueryPacer implements OutputBacklog {
 
     private synchronized List<FairQueue<Waiting>.Turn> takeReady() {
         List<FairQueue<Waiting>.Turn> ready = new ArrayList<>();
-        for (FairQueue<Waiting> each : List.of(queue, burst, offloaded)) {
+        for (FairQueue<Waiting> each : List.of(queue, remoteSearches, burst, offloaded)) {
             for (var turn = each.poll(QueryPacer::isReady); turn != null; turn = each.poll(QueryPacer::isReady)) {
                 ready.add(turn);
             }
         }
         // Nothing signals that a path has room again. A burst needs no poll: each answer starts a query.
-        if ((!queue.isEmpty() || !offloaded.isEmpty()) && !isPollScheduled) {
+        if ((!queue.isEmpty() || !remoteSearches.isEmpty() || !offloaded.isEmpty()) && !isPollScheduled) {
             isPollScheduled = true;
             context.timers().schedule(POLL_MILLIS, () -> execute(this::poll));
         }
@@ -292,7 +371,7 @@ final class QueryPacer implements OutputBacklog {
     }
 
     private synchronized boolean isAnyWaiting() {
-        return !queue.isEmpty() || !burst.isEmpty() || !offloaded.isEmpty();
+        return !queue.isEmpty() || !remoteSearches.isEmpty() || !burst.isEmpty() || !offloaded.isEmpty();
     }
 
     private static boolean isReady(Waiting waiting) {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.MessageQuery;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Lets identical searches of one user share a query, so that the retries of a client do not pile up on the leader. A request never joins a query that
@@ -26,12 +28,14 @@ final class SharedSearches {
     private static final int CALLERS_MAX = 256;
 
     private final Executor executor;
+    private final LongSupplier nanoTime;
 
     /** Guarded by this. */
     private final Map<LeaderRequest, Search> searches = new HashMap<>();
 
     /** @param send sends the request, for this caller and for those that share its query */
     record Caller(
+            long sinceNanos,
             BooleanSupplier isAwaited,
             QueryPacer.Responder responder,
             BiConsumer<BooleanSupplier, QueryPacer.Responder> send) {}
@@ -41,7 +45,8 @@ final class SharedSearches {
         int sent;
     }
 
-    SharedSearches(Executor executor) {
+    SharedSearches(Executor executor, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.executor = executor;
     }
 
@@ -80,8 +85,9 @@ final class SharedSearches {
         BooleanSupplier isAwaited = () -> callers.stream().anyMatch(caller -> caller.isAwaited.getAsBoolean());
         callers.get(0).send.accept(isAwaited, (reply, onAnswered) -> {
             List<Caller> answered = new ArrayList<>(callers);
-            if (reply.getFailure() == LeaderReply.Failure.UNAVAILABLE) {
-                answered.addAll(takeWaiting(search, Integer.MAX_VALUE)); // they would time out before their own failure
+            if (LeaderRpcClient.isTimeout(reply)) {
+                // They would time out before their own failure.
+                answered.addAll(takeWaiting(search, Integer.MAX_VALUE, QueryPacer.FAILING_NANOS));
             }
             respond(answered.iterator(), reply, () -> {
                 onAnswered.run();
@@ -101,7 +107,7 @@ final class SharedSearches {
     private void sendNext(LeaderRequest request, Search search) {
         List<Caller> next;
         synchronized (this) {
-            next = takeWaiting(search, CALLERS_MAX);
+            next = takeWaiting(search, CALLERS_MAX, 0);
             if (next.isEmpty() && --search.sent == 0) {
                 searches.remove(request);
             }
@@ -111,9 +117,12 @@ final class SharedSearches {
         }
     }
 
-    private synchronized List<Caller> takeWaiting(Search search, int max) {
+    private synchronized List<Caller> takeWaiting(Search search, int max, long waitedNanosMin) {
+        long now = nanoTime.getAsLong();
         List<Caller> taken = new ArrayList<>(0);
-        while (taken.size() < max && !search.waiting.isEmpty()) {
+        while (taken.size() < max
+                && !search.waiting.isEmpty()
+                && now - search.waiting.element().sinceNanos >= waitedNanosMin) {
             taken.add(search.waiting.remove());
         }
         return taken;

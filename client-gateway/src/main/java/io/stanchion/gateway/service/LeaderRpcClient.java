@@ -13,6 +13,15 @@ import java.util.function.Consumer;
  * works on it.
  */
 public interface LeaderRpcClient {
+    /** The reply if no leader has responded in time. It is created on this node, and only its identity differs from a failure on the leader. */
+    LeaderReply TIMED_OUT =
+            LeaderReply.newBuilder().setFailure(LeaderReply.Failure.UNAVAILABLE).build();
+
+    @SuppressWarnings("ReferenceEquality") // see TIMED_OUT
+    static boolean isTimeout(LeaderReply reply) {
+        return reply == TIMED_OUT;
+    }
+
     /**
      * @param isAwaited whether the caller still waits. It is polled on any thread while the leader works long on a query, and must not block
      * @param onReply called once, on any thread, possibly before this method returns; must not block

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.RouterLink;
 import io.stanchion.gateway.core.router.SendWindows;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -140,7 +142,7 @@ class QueryPacerTest {
         sendBurst();
         js.routerNanos += 4_000_000_000L;
         while (!js.awaitingLeader.isEmpty()) {
-            js.replied(UNAVAILABLE.toBuilder());
+            js.awaitingLeader.remove().accept(LeaderRpcClient.TIMED_OUT);
         }
 
         assertThat(js.calls).hasSize(512);
@@ -271,5 +273,77 @@ class QueryPacerTest {
         js.routerNanos += 2_000_000_000L;
 
         assertThat(js.areAwaited).map(BooleanSupplier::getAsBoolean).containsExactly(true, true, false);
+    }
+
+    @Test
+    void shouldMeasureTheAbsenceOfACallerFromWhenItIsNoticed() {
+        js.send(JetStreamFixture.ROOT, DIRECT_GET, "back", "", "{'seq':1}");
+        BooleanSupplier isAwaited = js.areAwaited.get(0);
+        js.routerNanos += 3_000_000_000L;
+        assertThat(isAwaited.getAsBoolean()).isTrue();
+
+        js.router.subscribe(Subject.of("back"), null, SubscriptionScope.CLUSTER, message -> true);
+        js.routerNanos += 3_000_000_000L;
+
+        assertThat(isAwaited.getAsBoolean()).isTrue();
+    }
+
+    @Test
+    void shouldSendAQueuedQueryOfAnAbsentCallerOnlyIfItReconnects() {
+        sendBurst();
+        List.of("back", "gone")
+                .forEach(inbox -> js.send(JetStreamFixture.ROOT, "$JS.API.STREAM.MSG.GET.S", inbox, "", "{'seq':1}"));
+        js.routerNanos += 4_000_000_000L;
+        answerCalls();
+        assertThat(js.calls).hasSize(600);
+
+        Leaf back = new Leaf("back");
+        js.routerNanos += 2_000_000_000L;
+        while (!js.timers.isEmpty()) {
+            poll();
+        }
+
+        assertThat(js.calls).hasSize(601);
+        assertThat(back.received).isOne();
+        assertThat(js.resources.takenBytes()).isZero();
+    }
+
+    @Test
+    void shouldSendAGetAheadOfSlowSearchesOfItsStream() {
+        for (int i = 0; i < 300; i++) {
+            js.send(JetStreamFixture.ROOT, DIRECT_GET, "far", "", "{'last_by_subj':'s.*.x'}");
+        }
+        assertThat(js.calls).hasSize(QueryPacer.RUNNING_MAX);
+
+        js.send(JetStreamFixture.ROOT, DIRECT_GET, "far", "", "{'last_by_subj':'s.a'}");
+
+        assertThat(js.calls)
+                .extracting(call -> call.getRead().getMessage().getLastBySubject())
+                .endsWith("s.a");
+    }
+
+    @Test
+    void shouldNotFailOtherQueriesWithOneThatTheLeaderCannotRead() {
+        sendBurst();
+        js.routerNanos += 4_000_000_000L;
+        while (!js.awaitingLeader.isEmpty()) {
+            js.replied(UNAVAILABLE.toBuilder());
+        }
+
+        assertThat(js.calls).hasSize(600);
+    }
+
+    @Test
+    void shouldFailOnlyTheSearchesThatHaveWaitedForALeaderThemselves() {
+        for (int i = 0; i <= SharedSearches.SENT_MAX; i++) {
+            js.ask(DIRECT_GET, "{'last_by_subj':'s.*.x'}");
+        }
+        js.routerNanos += 4_000_000_000L;
+        js.ask(DIRECT_GET, "{'last_by_subj':'s.*.x'}");
+
+        js.awaitingLeader.remove().accept(LeaderRpcClient.TIMED_OUT);
+
+        assertThat(js.answers).hasSize(2);
+        assertThat(js.calls).hasSize(SharedSearches.SENT_MAX + 1);
     }
 }

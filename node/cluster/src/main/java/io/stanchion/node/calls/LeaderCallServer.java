@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public final class LeaderCallServer implements AutoCloseable {
                 new ReceivedCall.Replies(
                         closing(context.nodeId(), (request, reply) -> ownGateway.onReplies(List.of(reply))),
                         account -> true,
-                        () -> true));
+                        number -> false));
     }
 
     /** Call this before {@link #onLeaderReady}. */
@@ -106,7 +107,7 @@ public final class LeaderCallServer implements AutoCloseable {
 
     private ReceivedCall.Replies newReplies(String gateway) {
         ReplyOutbox outbox = new ReplyOutbox(context, gateway);
-        return new ReceivedCall.Replies(closing(gateway, outbox::add), outbox::hasRoom, outbox::isDrained);
+        return new ReceivedCall.Replies(closing(gateway, outbox::add), outbox::hasRoom, outbox::hasReplyTo);
     }
 
     /** A reply closes its query. */
@@ -123,13 +124,11 @@ public final class LeaderCallServer implements AutoCloseable {
     private void onKeepAlive(String gateway, LeaderFrame frame) {
         frame.getAbandonedList().forEach(number -> open.remove(new OpenQueries.Key(gateway, number)));
         // The reply to a query that is no longer open may wait behind other replies.
-        boolean hasBacklog = !repliesByGateway
-                .computeIfAbsent(gateway, this::newReplies)
-                .isDrained()
-                .getAsBoolean();
+        LongPredicate isQueued =
+                repliesByGateway.computeIfAbsent(gateway, this::newReplies).isQueued();
         List<Long> inProgress = new ArrayList<>();
         for (long number : frame.getAwaitedList()) {
-            if (open.tryRenew(new OpenQueries.Key(gateway, number)) || hasBacklog) {
+            if (open.tryRenew(new OpenQueries.Key(gateway, number)) || isQueued.test(number)) {
                 inProgress.add(number);
             }
         }

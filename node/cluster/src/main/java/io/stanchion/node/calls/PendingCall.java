@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.proto.jetstream.LeaderReply;
 import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.QueryReply;
@@ -122,7 +123,7 @@ final class PendingCall {
                 ? LeaderReply.newBuilder()
                         .setFailure(LeaderReply.Failure.EXPIRED)
                         .build()
-                : LeaderCallForwarder.UNAVAILABLE;
+                : LeaderRpcClient.TIMED_OUT;
     }
 
     /** The result of this call if its leader changes; null if the call is sent again. */

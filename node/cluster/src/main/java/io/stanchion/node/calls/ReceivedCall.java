@@ -5,7 +5,7 @@ import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import io.stanchion.proto.jetstream.QueryReply;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -20,10 +20,9 @@ record ReceivedCall(String gateway, long number, LeaderRequest request, long sin
      * Thread-safe; no call blocks.
      *
      * @param hasRoom for more replies to an account
-     * @param isDrained whether no reply waits for the gateway
+     * @param isQueued whether the reply to the query with this number waits for the gateway
      */
-    record Replies(
-            BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom, BooleanSupplier isDrained) {}
+    record Replies(BiConsumer<LeaderRequest, NumberedReply> path, Predicate<String> hasRoom, LongPredicate isQueued) {}
 
     OpenQueries.Key key() {
         return new OpenQueries.Key(gateway, number);

@@ -9,9 +9,11 @@ import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.NumberedReply;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ final class ReplyOutbox {
     private static final int SHORT_REPLY_BYTES_MAX = 4 << 10;
 
     /** The objects of a reply. */
-    private static final int OVERHEAD_BYTES = 128;
+    private static final int OVERHEAD_BYTES = 192;
 
     private static final long RETRY_MILLIS = 5;
 
@@ -48,6 +50,7 @@ final class ReplyOutbox {
     // Guarded by this.
     private final FairQueue<Queued> replies = new FairQueue<>();
     private final Map<String, Long> bytesByAccount = new HashMap<>();
+    private final Set<Long> queries = new HashSet<>();
     private long bytes;
     private long backlogBytes;
     private boolean isScheduled;
@@ -83,8 +86,8 @@ final class ReplyOutbox {
         return context.isWritable(gateway);
     }
 
-    synchronized boolean isDrained() {
-        return replies.isEmpty();
+    synchronized boolean hasReplyTo(long query) {
+        return queries.contains(query);
     }
 
     void add(LeaderRequest request, NumberedReply reply) {
@@ -105,7 +108,7 @@ final class ReplyOutbox {
             return;
         }
         enqueue(
-                request.getAccount(),
+                request,
                 isRefused
                         ? reply.toBuilder()
                                 .setReply(LeaderCallForwarder.UNAVAILABLE)
@@ -125,9 +128,13 @@ final class ReplyOutbox {
         return reply.hasPart() || reply.hasLastPart() ? 0 : OVERHEAD_BYTES + reply.getSerializedSize();
     }
 
-    private void enqueue(String account, NumberedReply reply) {
+    private void enqueue(LeaderRequest request, NumberedReply reply) {
+        String account = request.getAccount();
         List<NumberedReply> parts = reply.getSerializedSize() > PART_BYTES ? split(reply) : List.of(reply);
         synchronized (this) {
+            if (request.hasRead()) {
+                queries.add(reply.getNumber());
+            }
             for (NumberedReply part : parts) {
                 Queued queued = new Queued(account, part);
                 replies.add(account, account, queued);
@@ -176,6 +183,7 @@ final class ReplyOutbox {
 
     private synchronized void discard() {
         replies.clear();
+        queries.clear();
         bytesByAccount.clear();
         bytes = 0;
         backlogBytes = 0;
@@ -208,6 +216,9 @@ final class ReplyOutbox {
             NumberedReply reply = next.reply;
             bytes -= reply.getSerializedSize();
             backlogBytes -= backlogBytesOf(reply);
+            if (!reply.hasPart()) {
+                queries.remove(reply.getNumber());
+            }
             frame.addReplies(reply);
         }
         return frame.build();

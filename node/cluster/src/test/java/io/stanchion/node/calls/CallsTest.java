@@ -463,7 +463,7 @@ class CallsTest {
     @Test
     void shouldAnswerAShortQueryWhileEndlessQueriesOfManyAccountsRun() {
         CountDownLatch answered = new CountDownLatch(1);
-        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true, () -> true);
+        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true, query -> false);
         try (LeaderQueryScheduler reads =
                 new LeaderQueryScheduler(a.context, call -> false, (call, isInterrupted, fetching) -> {
                     if (call.number() > 0) {
@@ -490,7 +490,7 @@ class CallsTest {
     void shouldReadFromTheCachesOnTheCallingThreadForHalfOfTheTime() {
         List<Long> atOnce = new ArrayList<>();
         List<Long> later = new CopyOnWriteArrayList<>();
-        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true, () -> true);
+        ReceivedCall.Replies path = new ReceivedCall.Replies((request, reply) -> {}, account -> true, query -> false);
         Predicate<ReceivedCall> cached = call -> {
             pass(1);
             return atOnce.add(call.number());
@@ -724,7 +724,7 @@ class CallsTest {
         AtomicInteger refused = new AtomicInteger();
         List<Long> answered = new CopyOnWriteArrayList<>();
         var path = new ReceivedCall.Replies(
-                (request, reply) -> refused.incrementAndGet(), account -> hasRoom.get(), () -> true);
+                (request, reply) -> refused.incrementAndGet(), account -> hasRoom.get(), query -> false);
         try (LeaderQueryScheduler reads = new LeaderQueryScheduler(
                 a.context, call -> false, (call, isInterrupted, fetching) -> answered.add(call.number()))) {
             for (int i = 1; i <= 100; i++) {
