@@ -19,6 +19,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer with a deadline for each of its many pending messages. */
@@ -27,12 +28,14 @@ final class ManyDeadlinesTest extends JetStreamConsumerFixture {
     private static final long HOUR_MILLIS = 3_600_000;
     private static final int BATCH = 1_000;
 
+    private StreamConfig.Retention retention = StreamConfig.Retention.INTEREST;
+
     private static long delayOf(long sequence) {
         return HOUR_MILLIS + sequence * 7_919 % 6_000 * 10;
     }
 
     private void fill(int messages, int maxAckPending) {
-        createStream(StreamConfig.Retention.INTEREST);
+        createStream(retention);
         put(explicit().setAckWaitNanos(HOUR_MILLIS * MILLIS).setMaxAckPending(maxAckPending));
         for (int i = 0; i < messages; i += BATCH) {
             leader.follow(log.publish(Collections.nCopies(BATCH, "s.a")));
@@ -163,6 +166,63 @@ final class ManyDeadlinesTest extends JetStreamConsumerFixture {
         assertThat(log.content().messages()).isEqualTo(repeated.size());
     }
 
+    /** Commits the first report of a pass, after one that was lost. It does not reach the last message. */
+    private void reportFirstPart(int messages) {
+        sequences(messages - 1, each -> each % 2 == 0).forEach(this::ack);
+        leader.beginReport().accept(false);
+        report();
+        assertThat(stored().hasAny(messages - 2, messages - 2)).isTrue();
+    }
+
+    @Test
+    void shouldKeepTheAckWaitOfARedeliveryThatAPartialReportLeftOut() {
+        int messages = 20_000;
+        delayAll(messages);
+        pull("in", batch(2));
+        commit();
+        ack(ConsumerAck.Kind.NAK, 1, 1_000);
+        ack(ConsumerAck.Kind.NAK, messages, 1_000);
+        commit();
+        after(1_010);
+        assertThat(forwarded).hasSize(2);
+        ack(ConsumerAck.Kind.NAK, 1, 5_000);
+        reportFirstPart(messages);
+
+        failOverWithForwarded();
+        forwarded.clear();
+        pull("in", batch(messages));
+
+        assertThat(sequencesAfter(10_000)).as("only the reported NAK is due").containsExactly(1L);
+        after(HOUR_MILLIS);
+        assertThat(forwarded)
+                .filteredOn(sent -> sent.sequence() == messages)
+                .extracting(JetStreamLeader.Sent::deliveries)
+                .containsExactly(3L);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WORKQUEUE", "INTEREST"})
+    void shouldReleaseAnExhaustedMessageWhoseLateAckMeetsAPartialReport(StreamConfig.Retention kind) {
+        int messages = 20_000;
+        retention = kind;
+        delayAll(messages);
+        put(explicit()
+                .setAckWaitNanos(HOUR_MILLIS * MILLIS)
+                .setMaxAckPending(-1)
+                .setMaxDeliver(1));
+        ack(ConsumerAck.Kind.NAK, messages, 0);
+        commit();
+        assertThat(stored().hasAny(messages, messages)).isFalse();
+        ack(messages);
+        reportFirstPart(messages);
+
+        failOver();
+        sequences(messages, each -> each % 2 == 0).forEach(this::ack);
+        commit();
+
+        assertThat(log.content().messages()).isEqualTo(messages / 2);
+    }
+
     @Test
     void shouldSayThatTheMemoryIsFullAndContinueWhenThereIsMore() {
         leader.limitMemory(1 << 20);
@@ -177,10 +237,10 @@ final class ManyDeadlinesTest extends JetStreamConsumerFixture {
     }
 
     @Test
-    void shouldSayOnceThatDelayedMessagesFillTheWindow() {
+    void shouldSayOnceAfterTheAckWaitThatDelayedMessagesFillTheWindow() {
         fill(BATCH, 10);
         pull("in", batch(BATCH));
-        nak(sequencesAfter(9_000));
+        nak(sequencesAfter(HOUR_MILLIS - 1_000));
         assertThat(leader.stops).isEmpty();
 
         after(1_000);

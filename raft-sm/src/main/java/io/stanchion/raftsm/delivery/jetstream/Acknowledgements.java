@@ -47,6 +47,8 @@ final class Acknowledgements {
     /** No range has gaps. Without explicit acks, the ranges include messages that do not match. */
     private final PendingMessages unreported = new PendingMessages();
 
+    private SequenceRanges exhaustedInLog = SequenceRanges.EMPTY;
+
     private int samplePercent;
     private int sampleCredit;
     private int samplesLeft;
@@ -234,9 +236,29 @@ final class Acknowledgements {
         if (!member.changes().hasBacklog()) {
             return SequenceRanges.covering(unreported.takeAll()).toPairs();
         }
-        SequenceRanges taken = SequenceRanges.covering(unreported.within(UnreportedChanges.coveredBy(report)));
-        unreported.removeAll(taken);
-        return taken.toPairs();
+        List<Range> taken = new ArrayList<>(unreported.within(UnreportedChanges.coveredBy(report)));
+        unreported.removeAll(SequenceRanges.covering(taken));
+        taken.addAll(lateAcks());
+        return SequenceRanges.covering(taken).toPairs();
+    }
+
+    /**
+     * Even a partial report lists all exhausted messages, so it settles those that have left the list. Their acks also stay for the report that
+     * covers them, because the log may have them as pending too.
+     */
+    private List<Range> lateAcks() {
+        SequenceRanges exhausted =
+                SequenceRanges.covering(redeliveries.exhausted().ranges());
+        SequenceRanges stored = exhaustedInLog.from(member.firstStored());
+        List<Range> late = new ArrayList<>();
+        for (int i = 0; i < stored.ranges(); i++) {
+            late.addAll(unreported.within(exhausted.complement(stored.first(i), stored.last(i))));
+        }
+        return late;
+    }
+
+    void onReported(JetStreamProgress report) {
+        exhaustedInLog = SequenceRanges.fromPairs(report.getExhaustedList());
     }
 
     void onReportLost(JetStreamProgress report) {

@@ -2,6 +2,7 @@ package io.stanchion.raftsm.delivery.jetstream;
 
 import io.stanchion.proto.jetstream.JetStreamProgress;
 import io.stanchion.raftsm.delivery.state.DeliveryReservation;
+import io.stanchion.raftsm.delivery.state.UnreportedChanges;
 
 /**
  * The consumer sequences of one consumer: each delivery takes the next one. They are reserved in the log before they are used, so no leader
@@ -26,6 +27,12 @@ final class ConsumerSequences {
     private final DeliveryReservation reservation;
     private long last;
 
+    /** The log has all deliveries up to this sequence. */
+    private long reportedUntil;
+
+    /** The same, once the present pass of partial reports is in the log. */
+    private long passUntil;
+
     private boolean isBlocked;
     private long growsUntilNanos;
     private long periodEndNanos;
@@ -36,6 +43,27 @@ final class ConsumerSequences {
         boolean isCertain = isCreated || reported.getReservedConsumerSeq() <= reported.getConsumerSeq();
         last = isCertain ? reported.getConsumerSeq() : reported.getReservedConsumerSeq() + 1;
         reservation = new DeliveryReservation(reported.getReservedConsumerSeq(), last);
+        reportedUntil = fullyReportedBy(reported);
+        passUntil = reportedUntil;
+    }
+
+    /** With this report, the log has all deliveries up to the returned sequence. */
+    static long fullyReportedBy(JetStreamProgress report) {
+        return report.getConsumerSeq() - report.getPartlyReported();
+    }
+
+    /** Call once for each report, after it has taken its changes. Returns how many of the latest deliveries the log may still lack. */
+    long onReport(UnreportedChanges changes) {
+        if (!changes.isPassComplete()) {
+            return last - reportedUntil;
+        }
+        long until = changes.hasBacklog() ? passUntil : last;
+        passUntil = last;
+        return last - until;
+    }
+
+    void onReported(JetStreamProgress report) {
+        reportedUntil = fullyReportedBy(report);
     }
 
     /** The last sequence that was used. */

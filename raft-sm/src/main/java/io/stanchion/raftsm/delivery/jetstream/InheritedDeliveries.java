@@ -73,10 +73,10 @@ record InheritedDeliveries(
                 && !state.stream().equals(InternalStreams.MQTT_SESSIONS);
     }
 
-    /** Adds the deliveries after the last report. */
+    /** Adds the deliveries after the last report, and the redeliveries that partial reports have left out. */
     private void addUnreported(List<ForwardedRun> forwarded, long begunNanos) {
         List<ForwardedRun> unreported = forwarded.stream()
-                .filter(run -> run.getLastConsumerSeq() > progress().getConsumerSeq()
+                .filter(run -> run.getLastConsumerSeq() > ConsumerSequences.fullyReportedBy(progress())
                         && run.getLastConsumerSeq() <= progress().getReservedConsumerSeq())
                 .sorted(Comparator.comparingLong(ForwardedRun::getLastConsumerSeq))
                 .toList();
@@ -87,8 +87,10 @@ record InheritedDeliveries(
             member.markChanged();
         }
         for (ForwardedRun run : unreported) {
+            boolean isAfterReport = run.getLastConsumerSeq() > progress().getConsumerSeq();
             for (Range known : member.pending().within(run.getFirst(), run.getLast())) {
-                if (!known.isExhausted() && member.rangeLimits().maySplit()) {
+                boolean isMissing = isAfterReport || run.getDeliveries() - 1 > known.redeliveries();
+                if (isMissing && !known.isExhausted() && member.rangeLimits().maySplit()) {
                     replace(asDelivered(known, run.getDeliveries() - 1, begunNanos - run.getAgeNanos()));
                 }
             }

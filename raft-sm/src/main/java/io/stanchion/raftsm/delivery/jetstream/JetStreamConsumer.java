@@ -44,7 +44,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     /** Any consumer of any account may free the memory that this one waits for. */
     private static final long MEMORY_RETRY_NANOS = 1_000_000_000L;
 
-    /** A full window is normal. It is reported after this time without an ack. */
+    /** A full window is normal. It is reported after the ack wait without an ack, but not before this time. */
     private static final long STALL_NANOS = 10_000_000_000L;
 
     /** Further requests do not wait for a recall, so their acks of buffered messages are ignored. */
@@ -142,6 +142,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         member.setDeadLetterSource(deadLetters);
         redeliveries = new Redeliveries(member, state, sink, advisories, deadLetters, term);
         acks = new Acknowledgements(member, state.config(), redeliveries, firstDeliveries, advisories, deadLetters);
+        acks.onReported(state.record().getProgress());
         deleted = new DeletedMessageHandler(member, redeliveries.exhausted(), firstDeliveries, advisories);
         Supplier<StatusMessage> heartbeat = () -> StatusMessage.heartbeat(sequences.last(), lastDelivered());
         receivers = state.config().getDeliverSubject().isEmpty()
@@ -675,7 +676,10 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
                 && sender.undelivered() > 0
                 && receivers.isActive();
         return isStopped && reportedStall != unacknowledgedSinceNanos
-                ? unacknowledgedSinceNanos + STALL_NANOS
+                ? unacknowledgedSinceNanos
+                        + Math.max(
+                                STALL_NANOS,
+                                JetStreamMemberState.duration(state.config().getAckWaitNanos()))
                 : Long.MAX_VALUE;
     }
 
@@ -857,6 +861,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         report.setJetStream(JetStreamProgress.newBuilder()
                 .setConsumerSeq(sequences.last())
+                .setPartlyReported(sequences.onReport(member.changes()))
                 .setReservedConsumerSeq(
                         member.isHandingOver() && !prefetch.isActive()
                                 ? sequences.release()
@@ -885,6 +890,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
             order.onReported();
         }
         deadLetters.onReported(report.getLastSent());
+        acks.onReported(report.getJetStream());
+        sequences.onReported(report.getJetStream());
         sequences.onReserved(report.getJetStream().getReservedConsumerSeq(), logNanos.getAsLong());
     }
 
