@@ -206,10 +206,7 @@ public final class SubjectFilter {
 
     /** False if no subject of this pattern matches. */
     public boolean mayOverlap(ByteString other) {
-        return isLiteral(other)
-                ? matches(other)
-                : patterns.size() > RELATED_MAX
-                        || patterns.stream().anyMatch(own -> Wildcards.overlap(own.text, other));
+        return patterns.size() > RELATED_MAX || patterns.stream().anyMatch(own -> Wildcards.overlap(own.text, other));
     }
 
     /** @param candidates are sorted, and have the same text before {@code at}, which matches the subject before {@code subjectAt} */

@@ -50,7 +50,7 @@ final class SubjectSummary {
     @FunctionalInterface
     interface Visitor {
         /** @param latest how many of the messages are the last ones of their subjects */
-        void visit(ByteString pattern, long messages, long latest);
+        void visit(ByteString pattern, boolean isLiteral, long messages, long latest);
     }
 
     SubjectSummary() {
@@ -175,7 +175,7 @@ final class SubjectSummary {
 
     /** Passes on the patterns that have messages. No two of them overlap. */
     void forEach(Visitor visitor) {
-        root.visitChildren(ByteString.EMPTY, visitor);
+        root.visitChildren(ByteString.EMPTY, true, visitor);
     }
 
     private static final class Node {
@@ -272,14 +272,15 @@ final class SubjectSummary {
             }
         }
 
-        private void visitChildren(ByteString prefix, Visitor visitor) {
+        private void visitChildren(ByteString prefix, boolean isPrefixLiteral, Visitor visitor) {
+            boolean isLiteral = isPrefixLiteral && !hasWildcard();
             for (Node child : children) {
                 ByteString pattern = prefix.concat(child.token);
                 if (child.messages > 0) {
-                    visitor.visit(pattern, child.messages, child.latest);
+                    visitor.visit(pattern, isLiteral, child.messages, child.latest);
                 }
                 if (child.children.length > 0) {
-                    child.visitChildren(pattern.concat(SEPARATOR), visitor);
+                    child.visitChildren(pattern.concat(SEPARATOR), isLiteral, visitor);
                 }
             }
         }

@@ -87,9 +87,9 @@ final class Zone extends IndexRow {
             return new MatchCount(messages, latest, 0);
         }
         MatchCount[] sum = {MatchCount.ZERO};
-        subjects.forEach((pattern, ofPattern, latestOfPattern) -> {
-            if (filter.mayOverlap(pattern)) {
-                long undecided = sum[0].isExact() && !filter.covers(pattern) ? messages : 0;
+        subjects.forEach((pattern, isLiteral, ofPattern, latestOfPattern) -> {
+            if (isLiteral ? filter.matches(pattern) : filter.mayOverlap(pattern)) {
+                long undecided = !isLiteral && sum[0].isExact() && !filter.covers(pattern) ? messages : 0;
                 sum[0] = sum[0].plus(new MatchCount(ofPattern, latestOfPattern, undecided));
             }
         });
