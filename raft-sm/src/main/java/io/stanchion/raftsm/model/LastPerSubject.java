@@ -61,17 +61,16 @@ record LastPerSubject(StreamContent content, SubjectFilter filter, WorkBudget wo
         if (filter.isAll() && content.holes() == 0 && content.messages == content.subjects) {
             return Math.max(0, Math.min(last, content.last) - Math.max(first, content.first) + 1);
         }
-        long count = 0;
+        long[] count = {0};
         RunSearch search = new RunSearch(content, filter, first, last, Order.ASCENDING, work);
+        search.offerZones(inZone -> {
+            count[0] += inZone.latest();
+            return true;
+        });
         while (search.next()) {
-            if (search.isZoneCounted()) {
-                count += search.inZone().latest();
-                search.skipZone();
-            } else {
-                count += visitLatest(search, sequence -> {});
-            }
+            count[0] += visitLatest(search, sequence -> {});
         }
-        return count;
+        return count[0];
     }
 
     /** Passes on those matches of the present run that are the last messages of their subjects, and returns their number. */

@@ -77,16 +77,15 @@ record MatchCounter(StreamContent content, SubjectFilter filter, WorkBudget work
     }
 
     private long between(long first, long last) {
-        long count = 0;
+        long[] count = {0};
         RunSearch search = new RunSearch(content, filter, first, last, Order.ASCENDING, work);
+        search.offerZones(inZone -> {
+            count[0] += inZone.messages();
+            return true;
+        });
         while (search.next()) {
-            if (search.isZoneCounted()) {
-                count += search.inZone().messages();
-                search.skipZone();
-            } else {
-                count += search.matches().size();
-            }
+            count[0] += search.matches().size();
         }
-        return count;
+        return count[0];
     }
 }

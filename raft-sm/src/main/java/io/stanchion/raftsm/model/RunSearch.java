@@ -7,6 +7,7 @@ import io.stanchion.raftsm.delivery.state.SequenceRanges;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +57,8 @@ final class RunSearch {
 
     private SequenceRanges matches = SequenceRanges.EMPTY;
 
-    /** The first sequence of the run with matches before the present one; 0 if there is none. */
-    private long previousMatch;
+    /** See {@link #offerZones}. */
+    private @Nullable Predicate<MatchCount> takesZone;
 
     private @Nullable Zone zone;
     private MatchCount inZone = MatchCount.ZERO;
@@ -75,17 +76,21 @@ final class RunSearch {
         planning = SubjectScan.probeFor(this.filter);
     }
 
+    /** For a caller that only counts. It gets the count of each whole zone that knows it exactly, and returns whether to skip the runs of that zone. */
+    void offerZones(Predicate<MatchCount> taker) {
+        takesZone = taker;
+    }
+
     /** Moves to the next run with matches. Returns false at the end, or if the work has run out. A search examines at least one run. */
     boolean next() {
-        if (matches.ranges() > 0) {
-            previousMatch = run().first();
-        }
         while (!isFinished() && (run == null || work.isLeft())) {
             work.checkInterrupted();
             long workBefore = work.left();
             RunManifest next = nextCandidate();
             if (next == null) {
                 skip(first, last);
+            } else if (isTakenWithZone(next)) {
+                skipZone();
             } else if (examine(next)) {
                 return true;
             } else if (postings == null && !isFinished() && work.isLeft()) {
@@ -128,14 +133,16 @@ final class RunSearch {
         return inZone;
     }
 
-    /** Whether {@link #inZone} counts exactly the present matches and those that {@link #skipZone} would pass. */
-    boolean isZoneCounted() {
-        boolean isExact = inZone().isExact();
-        Zone present = requireNonNull(zone);
-        return isExact
-                && (previousMatch == 0 || !present.hasRun(previousMatch))
-                && Math.max(present.first, content.first) >= first
-                && present.last <= last;
+    private boolean isTakenWithZone(RunManifest next) {
+        if (takesZone == null || (zone != null && zone.hasRun(next.first()))) {
+            return false;
+        }
+        run = next;
+        MatchCount count = inZone();
+        Zone entered = requireNonNull(zone);
+        boolean isInside = Math.max(entered.first, content.first) >= first && entered.last <= last;
+        // A zone without matches counts as waste, which may lead to postings.
+        return isInside && count.isExact() && count.messages() > 0 && takesZone.test(count);
     }
 
     /** Passes the rest of the zone that {@link #inZone} has counted. */
@@ -171,7 +178,7 @@ final class RunSearch {
         }
         if (readAhead.isEmpty()) {
             // A run of 4 096 messages takes 24 KB, so long runs are read ahead less.
-            int runs = Math.min(1 + scannedSinceSkip, Math.min(READ_AHEAD_RUNS_MAX, Zone.SEQUENCES / run.length()));
+            int runs = Math.min(1 + scannedSinceSkip, Math.min(READ_AHEAD_RUNS_MAX, 1 + Zone.SEQUENCES / run.length()));
             readAhead.addAll(content.runs(order == Order.ASCENDING ? from : content.firstRun, to, order, runs));
         }
         scannedSinceSkip = Math.min(READ_AHEAD_RUNS_MAX, scannedSinceSkip + 1);

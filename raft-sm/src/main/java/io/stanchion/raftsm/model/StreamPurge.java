@@ -128,12 +128,12 @@ final class StreamPurge {
     /** Moves {@code last} back over the messages that stay. */
     private void skipKept() {
         RunSearch search = new RunSearch(editor.content(), filter, first, last, Order.DESCENDING, editor.work());
+        search.offerZones(inZone -> {
+            boolean isKeptWhole = inZone.messages() < keep;
+            keep -= isKeptWhole ? inZone.messages() : 0;
+            return isKeptWhole;
+        });
         while (keep > 0 && search.next()) {
-            if (search.isZoneCounted() && search.inZone().messages() < keep) {
-                keep -= search.inZone().messages();
-                search.skipZone();
-                continue;
-            }
             SequenceRanges ranges = search.matches();
             for (int i = ranges.ranges() - 1; i >= 0 && keep > 0; i--) {
                 long kept = Math.min(keep, ranges.last(i) - ranges.first(i) + 1);
