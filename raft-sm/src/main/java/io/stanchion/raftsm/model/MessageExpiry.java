@@ -121,6 +121,7 @@ final class MessageExpiry {
         if (timer == null) {
             page.remove();
         } else {
+            editor.work().spend(timer.sequence < content.first ? WorkBudget.ROW : 0); // a removal pays for other runs
             RunManifest run = content.run(timer.run);
             long endNanos = timer.endOfTtl(content, run);
             if (endNanos <= nowNanos || timer.sequence < content.first) {

@@ -279,7 +279,7 @@ final class MessageTimers {
 
     /** @param endNanos see {@link Timer#expiryNanos} */
     Timer add(long sequence, long run, long storedNanos, long endNanos, boolean isMarker) {
-        Page page = pageOf(sequence);
+        Page page = offsetOf(sequence) == 0 ? null : pageOf(sequence);
         if (page == null) {
             page = new Page(space, keyOf(sequence), sequence - offsetOf(sequence));
             index.add(page);

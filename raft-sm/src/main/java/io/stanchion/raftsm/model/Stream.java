@@ -41,6 +41,9 @@ public sealed class Stream permits ChannelBackedStream {
     /** A purge up to a later sequence means all messages. Consumers could not start at the messages that follow. */
     private static final long SKIPPED_TO_MAX = 1L << 61;
 
+    /** Ticks follow each other for minutes after a large purge, and each publish waits for one. With a whole share, that would take 40 ms. */
+    private static final long CLEANING_WORK = 256L * WorkBudget.ROW;
+
     private final Streams streams;
     private final Channel channel;
     private final String account;
@@ -477,7 +480,9 @@ public sealed class Stream permits ChannelBackedStream {
             if (sweepLast == 0) { // the sweep may bring the totals below their limits
                 enforceTotals(editor);
             }
+            work().reserve(Math.max(0, work().left() - CLEANING_WORK));
             editor.removePurged(Long.MAX_VALUE);
+            work().releaseReserve();
             editor.finish();
         }
         return !isBeyondLimits(out);

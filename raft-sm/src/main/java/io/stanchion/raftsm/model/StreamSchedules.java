@@ -29,7 +29,7 @@ public record StreamSchedules(Stream stream) {
     private static final int STEP_DEADLINES_MAX = 128;
 
     /** For the roll-up and the limits after one message, and for deleting its schedule. */
-    private static final int WORK_PER_MESSAGE = 16 * WorkBudget.ROW;
+    private static final int WORK_PER_MESSAGE = 8 * WorkBudget.ROW;
 
     /** Null if nothing is due. Changes nothing, and does a bounded amount of work. */
     public @Nullable ScheduleStep nextStep(long nowNanos) {

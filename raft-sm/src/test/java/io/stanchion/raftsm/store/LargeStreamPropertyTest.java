@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -218,7 +219,7 @@ class LargeStreamPropertyTest {
             assertThat(purged).as("%s", purge).isEqualTo(expected.size());
         }
 
-        private TreeMap<Long, String> matching(List<String> patterns) {
+        private NavigableMap<Long, String> matching(List<String> patterns) {
             SubjectFilter filter = SubjectFilter.of(patterns);
             TreeMap<Long, String> matching = new TreeMap<>(messages);
             matching.values().removeIf(subject -> !filter.matches(StreamCommands.utf8(subject)));
@@ -252,7 +253,7 @@ class LargeStreamPropertyTest {
 
         private void checkQueries(List<String> patterns) {
             SubjectFilter filter = SubjectFilter.of(patterns);
-            TreeMap<Long, String> matching = matching(patterns);
+            NavigableMap<Long, String> matching = matching(patterns);
             long from = random.nextBoolean() ? 1 : sequence();
             long end = sequence() - 1;
             Function<StreamContent, Boolean> check = content -> {

@@ -78,6 +78,7 @@ public final class RangePage {
         /** Known only from the ack of a later message. */
         INFERRED;
 
+        @SuppressWarnings("EnumOrdinal") // as in an EnumSet; the bit is never stored
         private final int bit = 1 << ordinal();
 
         public boolean includes(Range range) {

@@ -9,6 +9,7 @@ import io.stanchion.raftsm.model.row.IndexStore.Order;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +61,7 @@ class WriteBufferTest {
         assertThat(buffer.bytes()).isZero();
     }
 
-    private static void compare(IndexStore rows, TreeMap<IndexKey, ByteString> expected, Random random) {
+    private static void compare(IndexStore rows, NavigableMap<IndexKey, ByteString> expected, Random random) {
         for (int i = 0; i < 30; i++) {
             long from = random.nextInt(KEYS);
             Order order = random.nextBoolean() ? Order.ASCENDING : Order.DESCENDING;
