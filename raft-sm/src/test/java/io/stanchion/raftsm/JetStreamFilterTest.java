@@ -181,4 +181,16 @@ final class JetStreamFilterTest extends JetStreamConsumerFixture {
         pull("i", batch(1));
         assertThat(after(0)).containsExactly("i 8195 x1 #2 +10002");
     }
+
+    @Test
+    void shouldNotReadTheMessagesBetweenDistantMatches() {
+        createStream(StreamConfig.Retention.LIMITS);
+        publish(IntStream.range(0, 1_001)
+                .mapToObj(i -> i % 500 == 0 ? "s.a" : "s.b")
+                .toArray(String[]::new));
+        put(explicit().setFilterSubject("s.a"));
+        pull("i", batch(3));
+        assertThat(after(0)).hasSize(3);
+        assertThat(leader.sequencesRead).isEqualTo(3);
+    }
 }

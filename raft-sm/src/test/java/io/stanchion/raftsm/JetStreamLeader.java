@@ -71,6 +71,8 @@ public final class JetStreamLeader implements JetStreamSink {
     /** Until the next load, a read stops after this many sequences, as it does at an offloaded message. */
     public int fetchedSequences = Integer.MAX_VALUE;
 
+    long sequencesRead;
+
     /** Whether the next read finds nothing in memory. */
     public boolean isCold;
 
@@ -529,6 +531,7 @@ public final class JetStreamLeader implements JetStreamSink {
         long firstStored = log.content().first();
         long end = Math.min(last, first - 1 + fetchedSequences);
         isCold |= end < last;
+        sequencesRead += end - first + 1;
         log.published.subMap(first, true, end + 1, false).forEach((sequence, stored) -> {
             if (sequence >= firstStored) {
                 visitor.onRecord(sequence, stored.timestampNanos(), stored.record(), null);

@@ -32,6 +32,10 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
     private static final int READ_SEQUENCES_MAX = 1_024;
 
     private static final int READS_PER_LOAD = 16;
+
+    /** A read ends at a longer gap between two matches. Loading the messages in between would cost more than another load. */
+    private static final int READ_GAP_MAX = 128;
+
     private static final int PREFETCHED_BYTES_MAX = 4 * 1024;
 
     /** A delivery after such a pause is reported at once. Its worker probably has long jobs, for which a repeat after a crash costs most. */
@@ -263,7 +267,7 @@ final class MessageSender implements JetStreamSink.RecordVisitor {
         long last = first;
         int rangesLeft = hasAcks() ? member.rangeLimits().available() : Integer.MAX_VALUE;
         for (Range range : matches.within(first, Math.min(end, first + READ_SEQUENCES_MAX - 1))) {
-            if (count > 0 && rangesLeft-- > 0) {
+            if (count > 0 && range.first() - last <= READ_GAP_MAX && rangesLeft-- > 0) {
                 last = range.take(range.first(), count).last();
                 count -= range.size();
             }
