@@ -26,7 +26,7 @@ final class JetStreamMutations {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean enter(
                 @Advice.Argument(0) LeaderRequest request,
-                @Advice.Argument(1) Consumer<LeaderReply> onReply,
+                @Advice.Argument(2) Consumer<LeaderReply> onReply,
                 @Advice.FieldValue("ownServer") Object ownServer)
                 throws Exception {
             if (!request.getRead().hasMessage()) {
