@@ -657,9 +657,9 @@ public enum Difference {
             "A client must not forge the session of another user."),
     MQTT_OVER_LINKS(
             Area.MQTT,
-            "Shares sessions between the clusters of a super-cluster, and can keep them in the `js_domain` of another server.",
-            "Keeps a session in one cluster; [messages cross links](mqtt.md#over-links). A device that changes its cluster starts without its subscriptions and backlog, and gets them only when it returns. The node warns at startup. A leaf node with MQTT does not start without its own JetStream.",
-            "A session is stored through the log of its cluster. Clusters share no log that could decide which of them has a session."),
+            "Shares sessions between the clusters of a super-cluster by default. Any server with JetStream can be the `js_domain` of another.",
+            "Shares them between the clusters that [name the same `js_domain`](mqtt.md#sessions-in-another-cluster), and warns if a super-cluster names none. That domain must be a Stanchion cluster.",
+            "Each cluster has its own JetStream, so the operator must choose one. The streams of MQTT have another format."),
     MQTT_LINK_SUBJECTS(
             Area.MQTT,
             "Treats the copies on `$MQTT.msgs.>` and `$MQTT.rmsgs.>` like other messages, so they can carry denied subjects.",

@@ -128,7 +128,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
                 return tryPublish((MqttPublishMessage) packet, packetBytes, session.inbound());
             }
             case PUBREL -> {
-                if (!session.inbound().tryAdmit(0)) {
+                if (!session.inbound().tryAdmit(0, 0)) {
                     return false;
                 }
                 session.inbound().onRelease(id);
@@ -252,7 +252,9 @@ final class MqttProtocolHandler implements MqttParser.Sink {
                 ? null
                 : service.newClaim(client.enterAccount(), client, options, request);
         if (claim == null) {
-            client.close("MQTT needs JetStream; enable it in the account of the user", CloseReason.SESSION_UNAVAILABLE);
+            client.close(
+                    "MQTT needs JetStream; enable it in the account of the user, or name a domain in mqtt.js_domain",
+                    CloseReason.SESSION_UNAVAILABLE);
         } else {
             client.whenAccepted(() -> setDeadline(silenceMillisMax, this::checkKeepAlive));
             claim.open();
@@ -310,7 +312,8 @@ final class MqttProtocolHandler implements MqttParser.Sink {
         int payloadBytes = packet.payload().readableBytes();
         if (isStored
                 && !inbound.tryAdmit(
-                        qos == 2 && match != null && payloadBytes <= ChunkedBuffer.SMALL_BYTES_MAX
+                        qos,
+                        match != null && payloadBytes <= ChunkedBuffer.SMALL_BYTES_MAX
                                 ? payloadBytes + match.subject().length()
                                 : 0)) {
             return false;

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The subjects on which linked servers and accounts exchange copies of the MQTT messages that each of them stores. Permissions name the subject
  * behind the prefix, so they apply to that subject too.
+ *
+ * <p>Also the subjects of the tunnels through which a node uses the MQTT streams of another domain. Only servers send and receive on them.
  */
 public final class MqttLinkSubjects {
     /** For messages with QoS 1 or 2. */
@@ -33,6 +35,11 @@ public final class MqttLinkSubjects {
     /** The first part of {@link #STORED_HEADER} after a service import. */
     public static final String IMPORTED = "+";
 
+    /** The frames to the node that has opened a tunnel. Its inbox follows. */
+    public static final Subject TUNNEL_INBOX = Subject.of("$MQTT.tunnel.");
+
+    private static final Subject JETSTREAM = Subject.of("$JS.");
+    private static final Subject TUNNEL_API = Subject.of(".API.MQTT.TUNNEL");
     private static final Subject ROOT = Subject.of("$MQTT.");
 
     private MqttLinkSubjects() {}
@@ -46,6 +53,28 @@ public final class MqttLinkSubjects {
         return subject.length() > 0
                 && subject.byteAt(0) == '$'
                 && (subject.startsWith(MESSAGES) || subject.startsWith(RETAINED));
+    }
+
+    /**
+     * The frames to the domain that has the streams. The subject is part of its API, so the permissions for that API apply on every hop.
+     *
+     * @param domain empty for a JetStream without a domain
+     */
+    public static Subject tunnelTo(String domain) {
+        return Subject.of((domain.isEmpty() ? "$JS" : "$JS." + domain) + TUNNEL_API);
+    }
+
+    public static boolean isOfTunnel(Subject subject) {
+        int suffixStart = subject.length() - TUNNEL_API.length();
+        return subject.startsWith(TUNNEL_INBOX)
+                || (suffixStart > 0
+                        && subject.startsWith(JETSTREAM)
+                        && TUNNEL_API.isAt(subject.array(), suffixStart, TUNNEL_API.length()));
+    }
+
+    /** Whether the subject is that of a copy or of a tunnel, so that special rules decide who gets its messages. */
+    public static boolean isReserved(Subject subject) {
+        return subject.length() > 0 && subject.byteAt(0) == '$' && (contains(subject) || isOfTunnel(subject));
     }
 
     /** The subject behind the prefix; null if there is no such prefix. */
@@ -74,9 +103,13 @@ public final class MqttLinkSubjects {
                                         && entry.pattern().covers(subject)));
     }
 
-    /** Whether a message on one of these subjects counts as a copy. What the server sends does not, because any user can choose its subject. */
+    /** Whether a message on one of these subjects counts as a copy or a frame. What the server sends does not, because any user can choose its subject. */
     public static boolean isCopy(Subject subject, @Nullable PublishingClient sender) {
-        if (sender instanceof CrossAccountSender foreign) {
+        if (isOfTunnel(subject)) {
+            return sender instanceof LinkAsSender
+                    || (sender instanceof PublishingClient.Remote
+                            && sender.user().equals(SENDER.user()));
+        } else if (sender instanceof CrossAccountSender foreign) {
             return !foreign.importer().isEmpty() && !(foreign.client() instanceof ServerSender);
         } else if (sender instanceof PublishingClient.Remote) {
             return sender.user().equals(SENDER.user());

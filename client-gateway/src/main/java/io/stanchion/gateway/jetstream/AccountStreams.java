@@ -27,6 +27,11 @@ record AccountStreams(JetStreamContext context, ApiResponseSender responses, Pre
     }
 
     @Override
+    public String domain() {
+        return context.settings().get().getDomain();
+    }
+
+    @Override
     public Router router() {
         return context.router();
     }
@@ -40,8 +45,7 @@ record AccountStreams(JetStreamContext context, ApiResponseSender responses, Pre
     public void answer(Message published, String stream, CompletableFuture<Long> sequence) {
         ReplyAddress to = ReplyAddress.of(published);
         if (to != null) {
-            JetStreamPubAckEncoder acks =
-                    new JetStreamPubAckEncoder(stream, context.settings().get().getDomain());
+            JetStreamPubAckEncoder acks = new JetStreamPubAckEncoder(stream, domain());
             var unused = sequence.whenComplete((stored, failure) -> responses.send(
                     to,
                     failure == null
@@ -76,6 +80,11 @@ record AccountStreams(JetStreamContext context, ApiResponseSender responses, Pre
                             resources.execute(account(), commands, release);
                             onReply.accept(reply);
                         })));
+    }
+
+    @Override
+    public int payloadMaxBytes() {
+        return context.payloadMaxBytes().getAsInt();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.jetstream.StoredMessage;
+import io.stanchion.proto.mqtt.PublishedMessage;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,14 @@ public record ApplicationMessage(
                 ? new ApplicationMessage(subject, ByteString.EMPTY, qos, retain, payload)
                 : new ApplicationMessage(
                         subject, UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(payload)), qos, retain);
+    }
+
+    /** A large payload is not copied, and must stay readable until the result is serialized. */
+    PublishedMessage.Builder toProto() {
+        return PublishedMessage.newBuilder()
+                .setSubject(UnsafeByteOperations.unsafeWrap(subject.array()))
+                .setPayload(largePayload == null ? payload : Tunnel.wrap(largePayload))
+                .setQos(qos);
     }
 
     static ByteBuf payloadOf(Message message) {

@@ -1,15 +1,13 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.JetStreamDelivery;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
-import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.proto.AuthorizedRecipient;
-import io.stanchion.proto.jetstream.ConsumerConfig;
-import io.stanchion.proto.jetstream.PutConsumerProto;
 import io.stanchion.proto.mqtt.SessionRecord;
+import io.stanchion.proto.mqtt.SubscriptionConsumer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +42,7 @@ final class ConsumerReader {
     private final SessionContext context;
     private final OutboundMessages outbound;
     private final MqttSubscription subscription;
-    private final AuthorizedRecipient recipient;
+    private final String creator;
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
     private @Nullable SubscriptionHandle interest;
     private volatile State state = State.NEW;
@@ -94,7 +92,7 @@ final class ConsumerReader {
         this.position = position;
         this.window = context.options.ackPendingMax();
         this.name = StoredSession.consumerName(session.getId(), number);
-        this.recipient = PrivateSubscriber.recipientFor(session.getCreator());
+        this.creator = session.getCreator();
     }
 
     long position() {
@@ -104,7 +102,7 @@ final class ConsumerReader {
     /** Creates the consumer, or applies the present options to it. */
     CompletableFuture<Boolean> put(String ofClient) {
         clientId = ofClient;
-        return configure(PutConsumerProto.Action.CREATE_OR_UPDATE);
+        return context.store.putConsumer(newSettings().build());
     }
 
     /** The window becomes at most {@code wanted}, and holds about {@link #WINDOW_BYTES}. */
@@ -115,16 +113,20 @@ final class ConsumerReader {
         sampledBytes = 0;
         if (fitting != window) {
             window = fitting;
-            context.after(configure(PutConsumerProto.Action.UPDATE), done -> {});
+            context.after(
+                    context.store.putConsumer(newSettings().setMustExist(true).build()), done -> {});
         }
     }
 
-    private CompletableFuture<Boolean> configure(PutConsumerProto.Action action) {
-        ConsumerConfig.Builder config = MqttStreamFormat.consumer(name, clientId, subscription.pattern)
+    private SubscriptionConsumer.Builder newSettings() {
+        return SubscriptionConsumer.newBuilder()
+                .setName(name)
+                .setClientId(clientId)
+                .setPattern(UnsafeByteOperations.unsafeWrap(subscription.pattern.array()))
+                .setCreator(creator)
                 .setAckWaitNanos(context.options.ackWait().toNanos())
-                .setMaxAckPending(window)
+                .setWindow(window)
                 .setInactiveThresholdNanos(context.options.inactiveThreshold().toNanos());
-        return context.store.putConsumer(config, recipient, action);
     }
 
     void suspend() {
@@ -180,13 +182,16 @@ final class ConsumerReader {
 
     private void listen() {
         if (interest == null && !context.isClosed()) {
-            interest = context.store
-                    .router()
-                    .subscribe(
-                            Subject.of(MqttStore.deliverSubject(name)),
-                            null,
-                            SubscriptionScope.CLUSTER,
-                            new PrivateSubscriber(recipient, context.client, this::onDelivery));
+            interest =
+                    context.listen(Subject.of(MqttStore.deliverSubject(name)), creator, this::onDelivery, this::onLoss);
+        }
+    }
+
+    private void onLoss(int messageBytes) {
+        if (messageBytes > 0) {
+            backOff(messageBytes);
+        } else if (state == State.READING) {
+            restart();
         }
     }
 

@@ -53,10 +53,10 @@ public final class InboundMessages {
     /**
      * Must precede each PUBREL, and each PUBLISH that is stored. If it returns false, the connection is paused, and must offer the packet again.
      *
-     * @param keptBytes the size of a QoS 2 message, which may wait here. Other messages wait in the log
+     * @param messageBytes counts if the message waits here, as with QoS 2, and not in the log. 0 for a large message, which has its own memory
      */
-    public boolean tryAdmit(int keptBytes) {
-        int bytes = ANSWER_BYTES + keptBytes;
+    public boolean tryAdmit(int qos, int messageBytes) {
+        int bytes = ANSWER_BYTES + (qos == 2 || context.store.needsFlowControl() ? messageBytes : 0);
         if (waitingBytes >= WAITING_BYTES_MAX) {
             context.record(
                     Limit.MQTT_BUFFER, "an MQTT client is paused until its messages are stored account={} user={}");

@@ -30,19 +30,21 @@ final class IncomingCopies implements Subscriber {
     private static final Logger log = LoggerFactory.getLogger(IncomingCopies.class);
     private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
 
-    private static final int MESSAGE_ID_CHARS_MAX = 128;
+    static final int MESSAGE_ID_CHARS_MAX = 128;
 
     private final MqttService service;
     private final StreamAccess streams;
-    private final MqttOptions options;
+    private final RoutedCopies copies;
+    private final int replicas;
 
     /** The writes that wait until the streams are created. Each holds a charge. Guarded by this object. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-    IncomingCopies(MqttService service, StreamAccess streams, MqttOptions options) {
+    IncomingCopies(MqttService service, StreamAccess streams, int replicas) {
         this.service = service;
         this.streams = streams;
-        this.options = options;
+        this.copies = new RoutedCopies(streams.router(), service.clusterName(), streams.account());
+        this.replicas = replicas;
     }
 
     @Override
@@ -58,7 +60,7 @@ final class IncomingCopies implements Subscriber {
     @Override
     public boolean deliver(Message copy) {
         PublishingClient sender = Objects.requireNonNull(copy.sender());
-        if (sender.equals(MqttLinkSubjects.SENDER)) {
+        if (sender.equals(MqttLinkSubjects.SENDER) || copies.isCopyOfOwnMessage(copy)) {
             return false; // the session of the publisher stores the message
         }
         boolean isRetained = copy.subject().startsWith(MqttLinkSubjects.RETAINED);
@@ -97,7 +99,7 @@ final class IncomingCopies implements Subscriber {
         }
         ApplicationMessage message =
                 ApplicationMessage.of(subject, ApplicationMessage.payloadOf(copy), qos, isRetained);
-        MqttStore store = service.newStore(streams, sender);
+        MqttStore store = new LocalStore(service, streams, sender);
         Runnable release = tryAdmit(copy, store, message.heapBytes() + LinkRequestAdmission.REQUEST_BYTES);
         if (release == null) {
             return refusal("the queue of the log is full");
@@ -157,7 +159,7 @@ final class IncomingCopies implements Subscriber {
             charge.release();
         });
         if (waiting.size() == 1) {
-            var unused = service.prepare(store, options).whenComplete((done, failure) -> writeWaiting());
+            var unused = store.prepare(replicas).whenComplete((done, failure) -> writeWaiting());
         }
         return stored;
     }

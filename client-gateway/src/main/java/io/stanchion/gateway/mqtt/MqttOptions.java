@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param inactiveThreshold after which the consumers of an offline session are deleted; zero for never
  * @param openTimeout the time from the login to CONNACK
  * @param streamReplicas selects the tier of the account's limits; 0 for the number of nodes, up to three
+ * @param foreignDomain the JetStream domain that stores the sessions; empty for that of this cluster
  */
 public record MqttOptions(
         Duration ackWait,
@@ -18,9 +19,10 @@ public record MqttOptions(
         int streamReplicas,
         boolean rejectsQos2Publish,
         boolean downgradesQos2Subscribe,
-        PacketIdShare packetIds) {
+        PacketIdShare packetIds,
+        String foreignDomain) {
     public static final MqttOptions DEFAULTS = new MqttOptions(
-            Duration.ofSeconds(30), 1024, Duration.ZERO, Duration.ofSeconds(5), 0, false, false, PacketIdShare.ALL);
+            Duration.ofSeconds(30), 1024, Duration.ZERO, Duration.ofSeconds(5), 0, false, false, PacketIdShare.ALL, "");
 
     boolean hasGateways() {
         return !packetIds.equals(PacketIdShare.ALL);

@@ -46,6 +46,10 @@ public final class MqttSession {
                 .sum();
     }
 
+    String key() {
+        return key;
+    }
+
     public InboundMessages inbound() {
         return inbound;
     }

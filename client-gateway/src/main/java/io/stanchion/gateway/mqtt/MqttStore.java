@@ -2,45 +2,21 @@ package io.stanchion.gateway.mqtt;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.protobuf.ByteString;
-import io.netty.buffer.Unpooled;
-import io.stanchion.gateway.core.LinkAsSender;
-import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.RateLimitedLogger;
-import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.InternalStreams;
-import io.stanchion.proto.JetStreamError;
-import io.stanchion.proto.RunRecordCursor;
-import io.stanchion.proto.StreamRecordCursor;
-import io.stanchion.proto.command.CommandProto;
-import io.stanchion.proto.command.ReplyProto;
-import io.stanchion.proto.jetstream.ApiError;
 import io.stanchion.proto.jetstream.BatchQuery;
-import io.stanchion.proto.jetstream.ConsumerConfig;
-import io.stanchion.proto.jetstream.DeleteConsumerProto;
-import io.stanchion.proto.jetstream.LeaderReply;
-import io.stanchion.proto.jetstream.LeaderRequest;
 import io.stanchion.proto.jetstream.MessageBatch;
 import io.stanchion.proto.jetstream.MessageQuery;
-import io.stanchion.proto.jetstream.ProgressBarrier;
-import io.stanchion.proto.jetstream.PutConsumerProto;
-import io.stanchion.proto.jetstream.Query;
-import io.stanchion.proto.jetstream.QueryReply;
-import io.stanchion.proto.jetstream.ResetConsumerProto;
 import io.stanchion.proto.jetstream.StoredMessage;
-import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.mqtt.SessionRecord;
+import io.stanchion.proto.mqtt.SubscriptionConsumer;
 import io.stanchion.proto.mqtt.WillRecord;
-import io.stanchion.proto.stream.PublishConditions;
-import io.stanchion.proto.stream.PublishProto;
-import io.stanchion.proto.stream.StreamCommand;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,10 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two streams of an account, as one client uses them. Thread-safe; no call blocks. The futures complete on any thread, and fail with a
- * {@link SessionException}.
+ * The two streams of an account, as one client uses them. They are {@link LocalStore in this cluster} or {@link RemoteStore in another domain}.
+ * Thread-safe; no call blocks. The futures complete on any thread, and fail with a {@link SessionException}.
  */
-final class MqttStore {
+abstract sealed class MqttStore permits LocalStore, RemoteStore {
     private static final Logger log = LoggerFactory.getLogger(MqttStore.class);
     private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
 
@@ -65,94 +41,56 @@ final class MqttStore {
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 128 << 10;
 
-    private final StreamAccess streams;
-    private final StorageReserve reserve;
-    private final PublishingClient client;
-    private final String publisher;
-    private final long linkEpoch;
-    private final StreamWrite.Target sessions;
-    private final StreamWrite.Target retained;
-    private final RoutedCopies copies;
+    private final String account;
+    private final Router router;
 
     /** Unanswered commands, plus one until {@link #drain}. */
     private final AtomicInteger outstanding = new AtomicInteger(1);
 
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
-    private volatile boolean isDraining;
 
-    MqttStore(StreamAccess streams, StorageReserve reserve, String cluster, PublishingClient client) {
-        this.streams = streams;
-        this.reserve = reserve;
-        this.client = client;
-        this.publisher = streams.publisherOf(client);
-        this.sessions = new StreamWrite.Target(streams.account(), SESSIONS);
-        this.retained = new StreamWrite.Target(streams.account(), RETAINED);
-        this.copies = new RoutedCopies(streams.router(), cluster, streams.account());
-        this.linkEpoch = client instanceof LinkAsSender link ? link.epoch() : 0;
+    MqttStore(String account, Router router) {
+        this.account = account;
+        this.router = router;
     }
 
-    String account() {
-        return streams.account();
+    final String account() {
+        return account;
     }
 
-    Router router() {
-        return streams.router();
+    final Router router() {
+        return router;
     }
 
-    RoutedCopies copies() {
-        return copies;
-    }
+    /**
+     * Creates the streams unless they exist. Precedes the other calls of a connection.
+     *
+     * @param replicas 0 for the default
+     */
+    abstract CompletableFuture<?> prepare(int replicas);
+
+    abstract RoutedCopies copies();
 
     /** For messages that wait in a session. */
-    MemoryCharge newCharge() {
-        return streams.newCharge(client);
-    }
-
-    /** Keeps streams that exist. */
-    CompletableFuture<?> createStreams(int replicas) {
-        if (streams.hasStream(MqttStreamFormat.SESSIONS_OF_NATS_SERVER) && !streams.hasStream(SESSIONS)) {
-            warnings.write(
-                    "the MQTT clients of this cluster start without the sessions and retained messages in the streams of nats-server; only \"stanchion import\" converts them account={}",
-                    account());
-        }
-        return CompletableFuture.allOf(
-                create(retained, MqttStreamFormat.retainedStream(replicas)),
-                create(sessions, MqttStreamFormat.sessionStream(replicas)),
-                putConsumer(
-                        MqttStreamFormat.keeper(),
-                        PrivateSubscriber.CONNECTIONS,
-                        PutConsumerProto.Action.CREATE_OR_UPDATE));
-    }
-
-    private CompletableFuture<?> create(StreamWrite.Target stream, StreamConfig config) {
-        return append(stream.command().toBuilder().setCreate(config), JetStreamError.STREAM_NAME_IN_USE);
-    }
+    abstract MemoryCharge newCharge();
 
     // Messages
 
-    CompletableFuture<?> store(ApplicationMessage message) {
+    final CompletableFuture<Long> store(ApplicationMessage message) {
         return store(message, "");
     }
 
-    CompletableFuture<Long> store(ApplicationMessage message, String messageId) {
-        return write(sessions, message, messageId);
-    }
-
-    private CompletableFuture<Long> write(StreamWrite.Target stream, ApplicationMessage message, String messageId) {
-        StreamWrite.Target target = message.largePayload() == null ? stream : stream.chargedTo(client);
-        return new StreamWrite(target, publisher, linkEpoch, message, messageId).submitTo(streams.log());
-    }
+    /** @param messageId lets the stream drop a repeat; empty for none */
+    abstract CompletableFuture<Long> store(ApplicationMessage message, String messageId);
 
     /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
-    CompletableFuture<Long> retain(ApplicationMessage message) {
-        CompletableFuture<Long> stored = write(retained, message, "");
-        return message.payloadBytes() == 0
-                ? stored.thenCompose(sequence -> tryDelete(retained, sequence).thenApply(done -> sequence))
-                : stored;
-    }
+    abstract CompletableFuture<Long> retain(ApplicationMessage message);
+
+    /** Whether the caller must limit the messages that wait to be stored. Otherwise the log does. */
+    abstract boolean needsFlowControl();
 
     /** The next messages that match a pattern; none at the end. */
-    CompletableFuture<MessageBatch> readPage(String stream, String pattern, PageCursor cursor) {
+    final CompletableFuture<MessageBatch> readPage(String stream, String pattern, PageCursor cursor) {
         BatchQuery.Builder page = BatchQuery.newBuilder()
                 .setMaxMessages(PAGE_MESSAGES)
                 .setMaxBytes(PAGE_BYTES)
@@ -178,17 +116,10 @@ final class MqttStore {
         }
     }
 
-    CompletableFuture<MessageBatch> read(String stream, MessageQuery.Builder selection) {
-        return query(Query.newBuilder().setStream(stream).setMessage(selection))
-                .thenApply(reply -> reply.hasMessage()
-                        ? MessageBatch.newBuilder()
-                                .addMessages(reply.getMessage())
-                                .build()
-                        : reply.getBatch());
-    }
+    abstract CompletableFuture<MessageBatch> read(String stream, MessageQuery.Builder selection);
 
     /** Returns null, and raises the alarm, if the message is invalid. */
-    <T> @Nullable T tryDecode(String stream, StoredMessage message, Function<StoredMessage, T> decoder) {
+    final <T> @Nullable T tryDecode(String stream, StoredMessage message, Function<StoredMessage, T> decoder) {
         try {
             return decoder.apply(message);
         } catch (IllegalArgumentException e) {
@@ -202,7 +133,7 @@ final class MqttStore {
 
     // Sessions
 
-    CompletableFuture<StoredSession> readSession(String key) {
+    final CompletableFuture<StoredSession> readSession(String key) {
         return read(SESSIONS, MessageQuery.newBuilder().setLastBySubject(StoredSession.PREFIX + key))
                 .thenApply(found -> found.getMessagesCount() == 0
                         ? new StoredSession(key, 0, SessionRecord.getDefaultInstance())
@@ -225,39 +156,16 @@ final class MqttStore {
     record Replaced(long sequence, int bytes, boolean mayUseReserve) {}
 
     /** Replaces the record and stores the messages, or does neither. The result is the sequence of the new record. */
-    CompletableFuture<Long> writeSession(
-            String key, Replaced former, SessionRecord record, List<ApplicationMessage> messages) {
-        StorageReserve.Write write = mayUseReserve -> submit(key, former.sequence, record, messages, mayUseReserve);
-        if (!former.mayUseReserve || !messages.isEmpty()) {
-            return write.submit(false);
-        }
-        // Beyond its own limit, each account has a reserve of its own.
-        return streams.hasClusterStorageLimit()
-                ? reserve.write(account(), (long) record.getSerializedSize() - former.bytes, write)
-                : write.submit(true);
-    }
+    abstract CompletableFuture<Long> writeSession(
+            String key, Replaced former, SessionRecord record, List<ApplicationMessage> messages);
 
-    private CompletableFuture<Long> submit(
-            String key, long expected, SessionRecord record, List<ApplicationMessage> messages, boolean mayUseReserve) {
-        List<ByteString> records = new ArrayList<>();
-        records.add(RunRecordCursor.of(StreamRecordCursor.of(
-                ByteString.copyFromUtf8(StoredSession.PREFIX + key), ByteString.EMPTY, record.toByteString())));
-        messages.forEach(message -> records.add(RunRecordCursor.of(message.toRecord())));
-        PublishProto batch = PublishProto.newBuilder()
-                .setAtomic(true)
-                .setRecords(ByteString.copyFrom(records))
-                .addConditions(PublishConditions.newBuilder()
-                        .setExpectedLastSubjectSequence(expected)
-                        .setMayUseReserve(mayUseReserve)
-                        .setRollup(PublishConditions.Rollup.SUBJECT))
-                .build();
-        return new StreamWrite(sessions, publisher, ByteString.EMPTY, batch).submitTo(streams.log());
-    }
+    /** The result says whether this call has deleted the record. */
+    abstract CompletableFuture<Boolean> deleteSession(long sequence);
 
     /** Marks a session as offline, or deletes a clean one. Only one caller can succeed, and that one publishes the will. */
-    CompletableFuture<Void> release(String key, Replaced former, SessionRecord record) {
+    final CompletableFuture<Void> release(String key, Replaced former, SessionRecord record) {
         CompletableFuture<Boolean> released = record.getClean()
-                ? deleteConsumers(record).thenCompose(done -> tryDelete(sessions, former.sequence))
+                ? deleteConsumers(record).thenCompose(done -> deleteSession(former.sequence))
                 : writeSession(
                                 key,
                                 former,
@@ -275,8 +183,11 @@ final class MqttStore {
         WillRecord will = record.getWill();
         ApplicationMessage message = new ApplicationMessage(
                 Subject.ofBytes(will.getSubject().toByteArray()), will.getPayload(), will.getQos(), will.getRetain());
-        copies.route(
-                message, "", PublishingClient.remote(will.getUser(), will.getRestricted()), router()::publishOrQueue);
+        copies().route(
+                        message,
+                        "",
+                        PublishingClient.remote(will.getUser(), will.getRestricted()),
+                        router()::publishOrQueue);
         return CompletableFuture.allOf(
                         message.retain() ? retain(message) : OrderedActions.NOW,
                         message.qos() > 0 ? store(message) : OrderedActions.NOW)
@@ -290,25 +201,11 @@ final class MqttStore {
                 });
     }
 
-    /** Whether the connection that holds the session is on a node that this node can reach. */
-    boolean isHolderReachable(StoredSession session) {
-        return router().nodeOf(
-                                StoredSession.subjectOf(session.record().getConnection()),
-                                PrivateSubscriber.CONNECTIONS,
-                                "")
-                != null;
-    }
+    /** Asks a connection to release its session. The result says whether that connection can be reached. */
+    abstract CompletableFuture<Boolean> askToRelease(String connection);
 
-    void askToRelease(StoredSession session) {
-        router().publish(new Message(
-                StoredSession.subjectOf(session.record().getConnection()),
-                null,
-                0,
-                Unpooled.EMPTY_BUFFER,
-                null,
-                null,
-                PrivateSubscriber.CONNECTIONS));
-    }
+    /** Subscribes to what the cluster sends to a session: the request to release it, or the deliveries of a consumer. */
+    abstract SubscriptionHandle listen(Subject subject, PrivateSubscriber subscriber);
 
     // Consumers
 
@@ -317,44 +214,19 @@ final class MqttStore {
     }
 
     /** The result says whether the consumer is new. */
-    CompletableFuture<Boolean> putConsumer(
-            ConsumerConfig.Builder config, AuthorizedRecipient recipient, PutConsumerProto.Action action) {
-        PutConsumerProto.Builder put = PutConsumerProto.newBuilder()
-                .setAccount(account())
-                .setStream(SESSIONS)
-                .setName(config.getName())
-                .setConfig(config)
-                .setAction(action)
-                .setRequester(recipient.toRequester());
-        return append(CommandProto.newBuilder().setPutConsumer(put), null)
-                .thenApply(reply -> reply.getConsumer().getCreated());
-    }
+    abstract CompletableFuture<Boolean> putConsumer(SubscriptionConsumer consumer);
 
     /** Completes when the leader knows the earlier subscriptions of this thread, and the log has its earlier acks. */
-    CompletableFuture<?> awaitLeader() {
-        return query(Query.newBuilder().setStream(SESSIONS).setProgress(ProgressBarrier.getDefaultInstance()));
-    }
+    abstract CompletableFuture<?> awaitLeader();
 
     /** The consumer starts again at its first unacknowledged message, and numbers its deliveries from 1. The result is where it starts. */
-    CompletableFuture<Long> resetConsumer(String name) {
-        StreamCommand.Builder reset = sessions.command().toBuilder()
-                .setResetConsumer(ResetConsumerProto.newBuilder().setName(name));
-        return append(reset, null).thenApply(reply -> reply.getStream().getMovedTo());
-    }
+    abstract CompletableFuture<Long> resetConsumer(String name);
 
-    void acknowledge(String consumer, long sequence) {
-        streams.acknowledge(SESSIONS, consumer, sequence, client);
-    }
+    abstract void acknowledge(String consumer, long sequence);
 
-    CompletableFuture<?> deleteConsumer(String name) {
-        DeleteConsumerProto.Builder delete = DeleteConsumerProto.newBuilder()
-                .setAccount(account())
-                .setStream(SESSIONS)
-                .setName(name);
-        return append(CommandProto.newBuilder().setDeleteConsumer(delete), JetStreamError.CONSUMER_NOT_FOUND);
-    }
+    abstract CompletableFuture<?> deleteConsumer(String name);
 
-    CompletableFuture<Void> deleteConsumers(SessionRecord record) {
+    final CompletableFuture<Void> deleteConsumers(SessionRecord record) {
         return CompletableFuture.allOf(record.getFiltersList().stream()
                 .filter(filter -> filter.getConsumer() != 0)
                 .map(filter -> deleteConsumer(StoredSession.consumerName(record.getId(), filter.getConsumer())))
@@ -365,7 +237,7 @@ final class MqttStore {
      * Follows a release that has failed. A successor that has ended the session has deleted its consumers, but a slow command may have created one
      * afterwards. Without a successor, the stored record may still have a discarded will. Removing only that will needs no room in a full store.
      */
-    CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
+    final CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
         return readSession(key).thenCompose(found -> {
             SessionRecord stored = found.record();
             if (!stored.getId().equals(last.getId())) {
@@ -382,72 +254,19 @@ final class MqttStore {
         });
     }
 
-    private CompletableFuture<Boolean> tryDelete(StreamWrite.Target stream, long sequence) {
-        return append(stream.command().toBuilder().setDeleteMessage(sequence), null)
-                .handle((reply, failure) -> failure == null);
-    }
-
-    private CompletableFuture<ReplyProto> append(StreamCommand.Builder command, @Nullable JetStreamError tolerated) {
-        return append(CommandProto.newBuilder().setStream(command), tolerated);
-    }
-
-    private CompletableFuture<ReplyProto> append(CommandProto.Builder command, @Nullable JetStreamError tolerated) {
-        CompletableFuture<ReplyProto> result = new CompletableFuture<>();
-        outstanding.incrementAndGet();
-        streams.append(command.build(), client, reply -> {
-            complete(result, reply, errorOf(reply), tolerated);
-            onAnswered();
-        });
-        return result;
-    }
-
     /** Completes when no command of this client waits any more. To be called once. */
     CompletableFuture<?> drain() {
-        isDraining = true;
         onAnswered();
         return drained;
     }
 
-    private void onAnswered() {
+    final void onSubmitted() {
+        outstanding.incrementAndGet();
+    }
+
+    final void onAnswered() {
         if (outstanding.decrementAndGet() == 0) {
             drained.complete(true);
-        }
-    }
-
-    private static @Nullable ApiError errorOf(ReplyProto reply) {
-        if (reply.hasRefusal()) {
-            return JetStreamError.ofRefusal(reply.getRefusal());
-        } else if (reply.getStream().hasError()) {
-            return reply.getStream().getError();
-        }
-        return reply.getConsumer().hasError() ? reply.getConsumer().getError() : null;
-    }
-
-    private CompletableFuture<QueryReply> query(Query.Builder query) {
-        CompletableFuture<QueryReply> result = new CompletableFuture<>();
-        LeaderRequest request = LeaderRequest.newBuilder()
-                .setAccount(account())
-                .setUser(client.login().user())
-                .setRead(query)
-                .build();
-        boolean isSearch = query.getMessage().hasBatch(); // the other queries also serve to clean up
-        streams.leader().call(request, () -> !(isSearch && isDraining), reply -> {
-            QueryReply read = reply.getRead();
-            if (reply.getFailure() == LeaderReply.Failure.NONE) {
-                complete(result, read, read.hasError() ? read.getError() : null, JetStreamError.NO_MESSAGE_FOUND);
-            } else {
-                result.completeExceptionally(SessionException.of(JetStreamError.UNAVAILABLE.toProto()));
-            }
-        });
-        return result;
-    }
-
-    private static <T> void complete(
-            CompletableFuture<T> result, T reply, @Nullable ApiError error, @Nullable JetStreamError tolerated) {
-        if (error == null || JetStreamError.of(error) == tolerated) {
-            result.complete(reply);
-        } else {
-            result.completeExceptionally(SessionException.of(error));
         }
     }
 }

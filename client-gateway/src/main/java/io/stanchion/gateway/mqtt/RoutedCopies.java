@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.account.ExportingClient;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.HeaderBlock;
 import io.stanchion.proto.Login;
+import io.stanchion.proto.mqtt.StorePlace;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,8 +38,20 @@ final class RoutedCopies {
     private final Router router;
     private final byte[] place;
     private final String clusterMark;
+    private final boolean isStoredHere;
 
+    /** For the streams of this cluster. */
     RoutedCopies(Router router, String cluster, String account) {
+        this(router, cluster, account, true);
+    }
+
+    /** For the streams of another domain. */
+    RoutedCopies(Router router, StorePlace place) {
+        this(router, place.getCluster(), place.getAccount(), false);
+    }
+
+    private RoutedCopies(Router router, String cluster, String account, boolean isStoredHere) {
+        this.isStoredHere = isStoredHere;
         this.router = router;
         this.place = (cluster + " " + account + " ").getBytes(UTF_8);
         this.clusterMark = "." + MqttLinkSubjects.checksum(Subject.of(cluster));
@@ -73,8 +86,20 @@ final class RoutedCopies {
 
     private boolean tryShare(Subject prefix, String headers, ApplicationMessage message) {
         Subject subject = Subject.of(prefix.toString() + message.subject());
-        return router.wantsMqttCopy(subject)
-                && lend(subject, headers, message, MqttLinkSubjects.SENDER, router::publishOrQueue);
+        if (!router.wantsMqttCopy(subject)) {
+            return false;
+        }
+        String marked = isStoredHere
+                ? headers
+                : headers.substring(0, headers.length() - "\r\n".length()) + MqttLinkSubjects.STORED_HEADER + ":"
+                        + placeMark(subject) + "\r\n\r\n";
+        return lend(subject, marked, message, MqttLinkSubjects.SENDER, router::publishOrQueue);
+    }
+
+    /** Whether a client of another domain has published the message, and stores it here through a tunnel. The copy is then for other stores. */
+    boolean isCopyOfOwnMessage(Message copy) {
+        String mark = copy.headers().text(MqttLinkSubjects.STORED_HEADER);
+        return !mark.isEmpty() && mark.equals(placeMark(copy.subject()));
     }
 
     private static boolean lend(
@@ -92,7 +117,7 @@ final class RoutedCopies {
         }
     }
 
-    /** Whether this account of this cluster stores the message under its subject. */
+    /** Whether the streams of this account store the message under its subject. */
     boolean isStored(Message message) {
         HeaderBlock headers = message.headers(MARKS_BYTES_MAX);
         String qos = headers.text(QOS);
@@ -107,7 +132,7 @@ final class RoutedCopies {
         } else if (sender == null || ServerSender.isOriginOf(message)) {
             return false;
         } else if (sender instanceof ExportingClient exporting) {
-            return exporting.bringsMqttCopy(headers);
+            return isStoredHere && exporting.bringsMqttCopy(headers); // an imported copy does not cross links
         }
         return (origin.equals(MqttLinkSubjects.IMPORTED) || !sender.login().equals(Login.FOREIGN))
                 && MqttLinkSubjects.hasCopy(headers, message.subject())

@@ -8,7 +8,6 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubjectRules;
 import io.stanchion.gateway.core.SubscriptionHandle;
-import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.mqtt.SessionSubscriptions.Fit;
 import io.stanchion.limit.RateLimitedLogger;
@@ -79,17 +78,12 @@ public final class SessionClaim {
             context.client.close(SessionException.outOfMemory());
             return;
         }
-        interest = context.store
-                .router()
-                .subscribe(
-                        StoredSession.subjectOf(connection),
-                        null,
-                        SubscriptionScope.CLUSTER,
-                        new PrivateSubscriber(
-                                PrivateSubscriber.CONNECTIONS,
-                                context.client,
-                                message -> context.execute(this::onReplaced)));
-        opening = service.prepare(context.store, context.options);
+        interest = context.listen(
+                StoredSession.subjectOf(connection),
+                "",
+                request -> context.execute(this::onReplaced),
+                lostBytes -> verify());
+        opening = context.store.prepare(context.options.streamReplicas());
         context.after(opening, done -> read());
     }
 
@@ -176,19 +170,25 @@ public final class SessionClaim {
     }
 
     private void onFound(StoredSession found) {
-        if (found.isHeld()) {
-            context.store.askToRelease(found);
-            if (waitMillis <= WAIT_MILLIS_MAX && context.store.isHolderReachable(found)) {
+        if (!found.isHeld()) {
+            take(found);
+            return;
+        }
+        context.after(context.store.askToRelease(found.record().getConnection()), isReachable -> {
+            if (isReachable && waitMillis <= WAIT_MILLIS_MAX) {
                 context.schedule(waitMillis, this::read);
                 waitMillis *= 2;
-                return;
+            } else {
+                take(found);
             }
-        }
-        take(found);
+        });
     }
 
     private void take(StoredSession found) {
-        if (!found.exists() && !request.isClean && context.store.router().isAnnouncedByLink(ALL_COPIES)) {
+        if (!found.exists()
+                && !request.isClean
+                && context.store instanceof LocalStore
+                && context.store.router().isAnnouncedByLink(ALL_COPIES)) {
             notices.write(
                     "an MQTT client starts a new session; if it has one in a linked cluster, its subscriptions and its backlog stay there account={} client={}",
                     context.store.account(),
@@ -222,7 +222,7 @@ public final class SessionClaim {
                                 session = taken;
                                 context.after(
                                         context.store.publishWill(found.key(), found.record()),
-                                        done -> resume(taken, found.key(), Packets.accepted(isResumed)));
+                                        done -> resume(taken, Packets.accepted(isResumed)));
                             } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
                                 context.shrink(bytes);
                                 context.execute(this::read);
@@ -260,23 +260,29 @@ public final class SessionClaim {
         return record.build();
     }
 
-    private void resume(MqttSession taken, String key, byte[] connAck) {
+    private void resume(MqttSession taken, byte[] connAck) {
         taken.subscriptions().resume(() -> {
-            verifyLater(key);
+            verifyLater();
             context.client.accept(taken, connAck);
         });
     }
 
-    private void verifyLater(String key) {
+    private void verifyLater() {
         verification =
                 context.schedule(VERIFY_MILLIS + ThreadLocalRandom.current().nextLong(VERIFY_MILLIS), () -> {
-                    verifyLater(key);
-                    var unused = context.store.readSession(key).thenAccept(found -> {
-                        if (!found.record().getConnection().equals(connection)) {
-                            context.execute(this::onReplaced);
-                        }
-                    });
+                    verifyLater();
+                    verify();
                 });
+    }
+
+    private void verify() {
+        if (session != null) {
+            var unused = context.store.readSession(session.key()).thenAccept(found -> {
+                if (!found.record().getConnection().equals(connection)) {
+                    context.execute(this::onReplaced);
+                }
+            });
+        }
     }
 
     /** The connection has ended. Its memory stays charged until the session is released, and its queued commands are answered. */

@@ -1,5 +1,8 @@
 package io.stanchion.gateway.mqtt;
 
+import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.limit.Limit;
@@ -7,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** What the parts of one session share: the connection, the store and the memory. Owned by the connection's event loop. */
 final class SessionContext {
@@ -70,6 +74,36 @@ final class SessionContext {
                 next.accept(result);
             } else {
                 client.close(SessionException.of(failure));
+            }
+        }));
+    }
+
+    /**
+     * Subscribes to what the cluster sends to this session.
+     *
+     * @param onMessage called on any thread, with a borrowed message
+     * @param onLoss see {@link PrivateSubscriber.Listener#onLoss}; called on the event loop
+     */
+    SubscriptionHandle listen(Subject subject, String user, Consumer<Message> onMessage, IntConsumer onLoss) {
+        return store.listen(subject, new PrivateSubscriber(user, new PrivateSubscriber.Listener() {
+            @Override
+            public void onMessage(Message message) {
+                onMessage.accept(message);
+            }
+
+            @Override
+            public void onLoss(int bytes) {
+                execute(() -> onLoss.accept(bytes));
+            }
+
+            @Override
+            public void onFailure(SessionException reason) {
+                client.execute(() -> client.close(reason));
+            }
+
+            @Override
+            public boolean isWritable() {
+                return client.isWritable();
             }
         }));
     }

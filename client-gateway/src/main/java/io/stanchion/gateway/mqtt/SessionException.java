@@ -2,6 +2,7 @@ package io.stanchion.gateway.mqtt;
 
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.jetstream.ApiError;
+import io.stanchion.proto.mqtt.StoreFailure;
 import java.util.concurrent.CompletionException;
 
 /** Why a session cannot be opened or continued. MQTT has no negative acknowledgement, so the connection ends, and the client tries again. */
@@ -56,6 +57,23 @@ public final class SessionException extends RuntimeException {
         return cause instanceof SessionException known
                 ? known
                 : new SessionException(Kind.UNAVAILABLE, String.valueOf(cause));
+    }
+
+    static SessionException of(StoreFailure failure) {
+        return new SessionException(
+                switch (failure.getKind()) {
+                    case UNAVAILABLE, UNRECOGNIZED -> Kind.UNAVAILABLE;
+                    case STORAGE_FULL -> Kind.STORAGE_FULL;
+                    case REPLACED -> Kind.REPLACED;
+                },
+                failure.getReason());
+    }
+
+    StoreFailure toProto() {
+        return StoreFailure.newBuilder()
+                .setKind(StoreFailure.Kind.valueOf(kind.name()))
+                .setReason(String.valueOf(getMessage()))
+                .build();
     }
 
     public Kind kind() {

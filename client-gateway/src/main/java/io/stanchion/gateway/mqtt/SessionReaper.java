@@ -19,7 +19,7 @@ final class SessionReaper {
     /** Further sessions wait for a later scan. */
     private static final int SUSPECTS_MAX = 16_384;
 
-    private final MqttStore store;
+    private final LocalStore store;
     private final Executor paced;
 
     /** The sequences of the records that had no connection in the previous scan. */
@@ -28,7 +28,7 @@ final class SessionReaper {
     private Set<Long> nextSuspects = Set.of();
     private volatile long sessions;
 
-    SessionReaper(MqttStore store, Timers timers) {
+    SessionReaper(LocalStore store, Timers timers) {
         this.store = store;
         this.paced = task -> timers.schedule(PAGE_PAUSE_MILLIS, task);
     }
@@ -66,7 +66,9 @@ final class SessionReaper {
 
     private CompletableFuture<?> check(StoredMessage message) {
         StoredSession session = store.tryDecode(MqttStore.SESSIONS, message, StoredSession::of);
-        if (session != null && session.isHeld() && !store.isHolderReachable(session)) {
+        if (session != null
+                && session.isHeld()
+                && !store.isReachable(session.record().getConnection())) {
             if (suspects.contains(session.sequence())) {
                 var former = new MqttStore.Replaced(
                         session.sequence(), session.record().getSerializedSize(), true);

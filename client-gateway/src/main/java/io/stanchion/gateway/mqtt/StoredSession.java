@@ -25,6 +25,10 @@ record StoredSession(String key, long sequence, SessionRecord record) {
 
     private static final int USER_HASH_BYTES = 16;
     private static final Pattern NAME = Pattern.compile("[\\w-]{1,64}");
+    private static final Pattern CONSUMER_NAME = Pattern.compile(NAME + "_\\d{1,20}");
+    private static final Pattern PRIVATE_SUBJECT =
+            Pattern.compile(Pattern.quote(Topics.INTERNAL) + "(conn\\." + NAME + "|sub\\." + CONSUMER_NAME + ")");
+    private static final Pattern KEY = Pattern.compile("[^\\s.*>]{1,256}(>\\p{XDigit}+)?");
 
     /** @throws IllegalArgumentException if no session can have written this message */
     static StoredSession of(StoredMessage message) {
@@ -41,7 +45,7 @@ record StoredSession(String key, long sequence, SessionRecord record) {
         return new StoredSession(subject.substring(PREFIX.length()), message.getSequence(), record);
     }
 
-    private static boolean isValid(SessionRecord record) {
+    static boolean isValid(SessionRecord record) {
         return NAME.matcher(record.getId()).matches()
                 && (record.getConnection().isEmpty()
                         || NAME.matcher(record.getConnection()).matches())
@@ -94,6 +98,20 @@ record StoredSession(String key, long sequence, SessionRecord record) {
     /** The connection that holds a session listens here for the request to release it. */
     static Subject subjectOf(String connection) {
         return Subject.of(Topics.INTERNAL + "conn." + connection);
+    }
+
+    /** Whether {@link #consumerName} can have made this name. */
+    static boolean isConsumerName(String name) {
+        return CONSUMER_NAME.matcher(name).matches();
+    }
+
+    /** Whether a session can listen on this subject. */
+    static boolean isPrivateSubject(Subject subject) {
+        return PRIVATE_SUBJECT.matcher(subject.toString()).matches();
+    }
+
+    static boolean isKey(String key) {
+        return KEY.matcher(key).matches();
     }
 
     static String consumerName(String sessionId, long number) {

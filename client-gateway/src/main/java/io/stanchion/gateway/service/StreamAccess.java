@@ -14,6 +14,9 @@ import java.util.function.Consumer;
 public interface StreamAccess {
     String account();
 
+    /** The JetStream domain; empty if there is none. */
+    String domain();
+
     Router router();
 
     AccountSubscriptions subscriptions();
@@ -27,6 +30,9 @@ public interface StreamAccess {
 
     /** Appends a command in the turn of the client's user, as for an API request. The caller limits how many wait. */
     void append(CommandProto command, PublishingClient client, Consumer<ReplyProto> onReply);
+
+    /** The lower of the server's and the account's {@code max_payload}. */
+    int payloadMaxBytes();
 
     /** Whether all accounts together have a limit for file storage. */
     boolean hasClusterStorageLimit();

@@ -41,8 +41,8 @@ class MqttSessionTest {
     void shouldCountThePauseOfAPublisherWithTooManyUnstoredBytes() {
         resumeUntilReset();
 
-        assertThat(mqtt.session.inbound().tryAdmit(1 << 20)).isTrue();
-        assertThat(mqtt.session.inbound().tryAdmit(0)).isFalse();
+        assertThat(mqtt.session.inbound().tryAdmit(2, 1 << 20)).isTrue();
+        assertThat(mqtt.session.inbound().tryAdmit(1, 0)).isFalse();
 
         assertThat(mqtt.router.limitCounters().count(Limit.MQTT_BUFFER)).isOne();
     }

@@ -15,6 +15,7 @@ import io.stanchion.gateway.core.StubSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.AccountSubscriptions;
+import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
@@ -81,7 +82,8 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     /** Runs until the connection writes its record, or ends. */
     void open(SessionClaim.Request request) {
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
-        claim = new MqttService(this, this::schedule).newClaim("A", this, MqttOptions.DEFAULTS, request);
+        claim = new MqttService(this, new Accounts(), this::schedule)
+                .newClaim("A", this, MqttOptions.DEFAULTS, request);
         claim.open();
         while (log.streamPublications.isEmpty() && closedAs == null) {
             apply(0);
@@ -255,6 +257,21 @@ final class SessionFixture implements MqttTransport, MqttService.Cluster, Stream
     @Override
     public boolean isLeader() {
         return false;
+    }
+
+    @Override
+    public boolean isEnabledIn(String account) {
+        return true;
+    }
+
+    @Override
+    public String domain() {
+        return "";
+    }
+
+    @Override
+    public int payloadMaxBytes() {
+        return 1 << 20;
     }
 
     @Override

@@ -86,7 +86,7 @@ final class MessageFanOut {
         this.interests = interests;
         this.reachesMesh = ForwardingTable.allows(origin, IngressOrigin.MESH);
         this.forSubscribers = message;
-        this.hasMqttSubject = MqttLinkSubjects.contains(message.subject());
+        this.hasMqttSubject = MqttLinkSubjects.isReserved(message.subject());
         this.isMqttCopy =
                 hasMqttSubject && (!origin.isClient() || MqttLinkSubjects.isCopy(message.subject(), message.sender()));
         this.reachesLinks = !hasMqttSubject || isMqttCopy;
@@ -261,7 +261,9 @@ final class MessageFanOut {
     /** Permissions are checked for the subject behind the prefix only if a pattern names that prefix. Only a copy may pass an import. */
     private boolean mayGetMqttSubject(LocalInterest local) {
         boolean isForeign = local.login().equals(Login.FOREIGN);
-        if (local.scope() == SubscriptionScope.IMPORT) {
+        if (MqttLinkSubjects.isOfTunnel(message.subject())) {
+            return isMqttCopy && local.login().equals(MqttLinkSubjects.SENDER.login());
+        } else if (local.scope() == SubscriptionScope.IMPORT) {
             return isMqttCopy && MqttLinkSubjects.areNamedBy(local.pattern());
         } else if (!isMqttCopy) {
             return !isForeign;
@@ -356,7 +358,7 @@ final class MessageFanOut {
                 isTaken |= peer.tryForward(page);
             }
         }
-        if (MqttLinkSubjects.contains(page.subject())) {
+        if (MqttLinkSubjects.isReserved(page.subject())) {
             return isTaken;
         }
         NextHop latest = null;

@@ -258,7 +258,7 @@ public final class Router implements MessageBus {
         if (interests == null
                 || !interests.takesPlainPages()
                 || RoutedReplyPrefix.isIn(subject)
-                || MqttLinkSubjects.contains(subject)) {
+                || MqttLinkSubjects.isReserved(subject)) {
             return false;
         }
         MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests, ALL_INTEREST);
@@ -301,7 +301,7 @@ public final class Router implements MessageBus {
         if (replies.isRemembering() && replies.tryAnswer(message)) {
             return true;
         }
-        if (!interests.links().isEmpty() || sharesRequests || MqttLinkSubjects.contains(message.subject())) {
+        if (!interests.links().isEmpty() || sharesRequests || MqttLinkSubjects.isReserved(message.subject())) {
             return deliver(message, interests, null, IngressOrigin.LOCAL, LinkServingMode.SERVED, null);
         }
         boolean isTaken = offerToFallback(message, interests, null);

@@ -95,7 +95,7 @@ final class RoutedMessageEncoder {
     static String userFor(Subject subject, PublishingClient sender) {
         if (subject.startsWith(SYSTEM_REQUEST) || subject.startsWith(MEMBER_REQUEST)) {
             return sender.user();
-        } else if (MqttLinkSubjects.contains(subject)) {
+        } else if (MqttLinkSubjects.isReserved(subject)) {
             return MqttLinkSubjects.isCopy(subject, sender) ? MqttLinkSubjects.SENDER.user() : "";
         }
         Login login = sender.login();

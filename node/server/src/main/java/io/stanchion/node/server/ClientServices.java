@@ -2,6 +2,7 @@ package io.stanchion.node.server;
 
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.DefaultDomainForwarder;
+import io.stanchion.gateway.mqtt.MqttService;
 import io.stanchion.gateway.net.GatewayConfig;
 import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.stan.StanCounters;
@@ -47,6 +48,7 @@ final class ClientServices {
     private final ClientAccounts accounts;
     private final DeliveryServices delivery;
     private final @Nullable JetStreamNode jetStream;
+    private final MqttService mqtt;
     private final StanNode stan;
     private final RoleChangeNotifier role;
     private final AdminParts adminParts;
@@ -65,6 +67,8 @@ final class ClientServices {
                 node.accounts().system().router());
         this.delivery = new DeliveryServices(node, transport.paths(), counters);
         this.jetStream = newJetStream(events);
+        this.mqtt = jetStream == null ? MqttService.withoutJetStream(node.accounts(), node.timers()) : jetStream.mqtt();
+        gateway().state().serveMqtt(mqtt);
         this.stan = new StanNode(node, transport, delivery, jetStream, counters);
         this.role = new RoleChangeNotifier(banner, leadership(), node.replica(), access());
         this.adminParts = new AdminParts(node, transport, leadership(), stan, jetStream);
@@ -157,7 +161,12 @@ final class ClientServices {
 
     /** Whether no response is waiting for a reconnecting client. */
     boolean hasAnsweredAll() {
-        return access().hasAnsweredAll() && (jetStream == null || jetStream.hasAnsweredAll());
+        return access().hasAnsweredAll() && mqtt.hasReleasedAll() && (jetStream == null || jetStream.hasAnsweredAll());
+    }
+
+    /** The size of what waits for the log, and for the domain that stores the MQTT sessions. */
+    long unstoredBytes() {
+        return node.replica().log().bufferedBytes() + mqtt.unansweredBytes();
     }
 
     /** Applies the settings that a leader can change during its term. */

@@ -394,7 +394,7 @@ public final class StanchionNode implements AutoCloseable {
         new GracefulShutdown(
                         this::resign,
                         clients.gateway(),
-                        replica.log()::bufferedBytes,
+                        clients::unstoredBytes,
                         replica.raft()::canStore,
                         clients::hasAnsweredAll,
                         config.cluster().elections().maxMillis())

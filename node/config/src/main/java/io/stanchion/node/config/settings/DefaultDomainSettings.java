@@ -29,7 +29,13 @@ final class DefaultDomainSettings {
     /** The excluded names are the second tokens of other JetStream subjects. With API, a request would be forwarded without end. */
     private static final Pattern DOMAIN = Pattern.compile("(?!(API|ACK|FC|EVENT|SNAPSHOT)$)[^\\s\\p{Cntrl}.*>]*");
 
+    static final String RULE = "a domain must be empty, or one token other than API, ACK, FC, EVENT and SNAPSHOT";
+
     private DefaultDomainSettings() {}
+
+    static boolean isDomain(String text) {
+        return DOMAIN.matcher(text).matches();
+    }
 
     static void check(SettingValues values, ConfigErrors errors) {
         SourceLocation location = values.locationOf(DOMAINS);
@@ -61,12 +67,10 @@ final class DefaultDomainSettings {
             Map<String, String> domains = new TreeMap<>();
             for (ConfigMap.Entry entry : block.map().entries()) {
                 String domain = entry.value().text();
-                if (domain != null && DOMAIN.matcher(domain).matches()) {
+                if (domain != null && isDomain(domain)) {
                     domains.put(entry.key(), domain);
                 } else {
-                    faults.add(new Fault(
-                            entry.location(),
-                            "a domain must be empty, or one token other than API, ACK, FC, EVENT and SNAPSHOT"));
+                    faults.add(new Fault(entry.location(), RULE));
                 }
             }
             return Collections.unmodifiableMap(domains);

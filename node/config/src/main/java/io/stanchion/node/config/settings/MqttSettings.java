@@ -52,7 +52,7 @@ final class MqttSettings {
     static final Setting<Duration> API_TIMEOUT =
             add("js_api_timeout api_timeout", TIME, DEFAULTS.openTimeout(), "to open a session");
     static final Setting<String> DOMAIN =
-            add("js_domain", ValueTypes.TEXT, "", "must be the JetStream domain of this cluster");
+            add("js_domain", ValueTypes.TEXT, "", "the JetStream domain that stores the sessions");
     static final Setting<Integer> STREAM_REPLICAS = add(
             "stream_replicas",
             ValueTypes.count(-1, 5),
@@ -68,7 +68,8 @@ final class MqttSettings {
     private MqttSettings() {}
 
     private static <T> Setting<T> add(String names, ValueType<T> type, @Nullable T preset, String about) {
-        boolean isBound = names.equals("listen") || names.startsWith("host") || names.equals("port");
+        boolean isBound =
+                names.equals("listen") || names.startsWith("host") || names.equals("port") || names.equals("js_domain");
         Setting<T> setting = Setting.of(
                 Setting.Section.MQTT, isBound ? ReloadScope.RESTART : ReloadScope.CLIENTS, names, type, preset, about);
         TABLE.add(setting);
@@ -97,14 +98,21 @@ final class MqttSettings {
                         values.get(STREAM_REPLICAS),
                         values.get(REJECT_QOS2),
                         values.get(DOWNGRADE_QOS2),
-                        packetIds(values)));
+                        packetIds(values),
+                        foreignDomain(values)));
     }
 
+    private static String foreignDomain(SettingValues values) {
+        String domain = values.get(DOMAIN);
+        return JetStreamBlock.isOn(values) && domain.equals(values.get(JetStreamBlock.DOMAIN)) ? "" : domain;
+    }
+
+    /** With {@code js_domain}, a device has one session in all clusters. */
     private static PacketIdShare packetIds(SettingValues values) {
         List<String> listed = values.get(SuperClusterSettings.REMOTES).stream()
                 .map(RemoteClusterConfig::name)
                 .toList();
-        return SuperClusterSettings.areOn(values)
+        return SuperClusterSettings.areOn(values) && values.get(DOMAIN).isEmpty()
                 ? PacketIdShare.of(values.get(SuperClusterSettings.NAME), listed)
                 : PacketIdShare.ALL;
     }
@@ -113,23 +121,27 @@ final class MqttSettings {
         if (!areOn(values)) {
             return;
         }
-        if (SuperClusterSettings.areOn(values)) {
-            errors.warn(
-                    values.locationOf(PORT),
-                    "mqtt: a session does not move between the clusters of a super-cluster, so a device that changes its cluster misses its subscriptions and its backlog until it returns; give each device the addresses of one cluster");
-        }
         String domain = values.get(DOMAIN);
-        if (!JetStreamBlock.isOn(values)) {
-            errors.add(
-                    values.locationOf(PORT),
-                    "mqtt",
-                    "MQTT clients keep their sessions in the JetStream of this cluster; add jetstream {}"
-                            + (LeafSettings.areOn(values) ? " with a domain of its own, and remove js_domain" : ""));
-        } else if (!domain.isEmpty() && !domain.equals(values.get(JetStreamBlock.DOMAIN))) {
+        boolean hasLinks = LeafSettings.areOn(values) || SuperClusterSettings.areOn(values);
+        if (!DefaultDomainSettings.isDomain(domain)) {
+            errors.add(values.locationOf(DOMAIN), DOMAIN.path(), DefaultDomainSettings.RULE);
+        } else if (!foreignDomain(values).isEmpty() && !hasLinks) {
             errors.add(
                     values.locationOf(DOMAIN),
                     DOMAIN.path(),
-                    "sessions cannot be stored in another domain; remove it. Messages still cross leaf links");
+                    "no leaf link or gateway leads to another domain; add one, or name the domain of this cluster");
+        } else if (domain.isEmpty()
+                && !JetStreamBlock.isOn(values)
+                && !(hasLinks && !values.get(DefaultDomainSettings.DOMAINS).isEmpty())) {
+            errors.add(
+                    values.locationOf(PORT),
+                    "mqtt",
+                    "MQTT clients keep their sessions in JetStream; add jetstream {}"
+                            + (hasLinks ? ", or name the domain of another cluster in js_domain" : ""));
+        } else if (domain.isEmpty() && SuperClusterSettings.areOn(values)) {
+            errors.warn(
+                    values.locationOf(PORT),
+                    "mqtt: each cluster of this super-cluster has its own sessions, so a device that changes its cluster misses its subscriptions and its backlog; set js_domain to the same domain in all clusters");
         }
     }
 }

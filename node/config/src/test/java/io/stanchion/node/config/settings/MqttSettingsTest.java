@@ -40,30 +40,47 @@ class MqttSettingsTest {
                         3,
                         true,
                         false,
-                        PacketIdShare.ALL));
+                        PacketIdShare.ALL,
+                        ""));
         assertThat(requireNonNull(mqtt.authenticator()).isRequired()).isTrue();
     }
 
     @Test
-    void shouldWarnThatSessionsStayInOneClusterOfASuperCluster() throws Exception {
+    void shouldWarnOfSeparateSessionsInASuperClusterUnlessADomainIsNamed() throws Exception {
         String text = "jetstream { domain: east }, mqtt { port: 1883 }, gateway { name: east, port: 7222 }";
 
         assertThat(ConfigFile.in(directory).load(text).report().warnings())
-                .anyMatch(warning -> warning.contains("a session does not move"));
+                .anyMatch(warning -> warning.contains("set js_domain to the same domain"));
+        assertThat(ConfigFile.in(directory)
+                        .load(text.replace("1883", "1883, js_domain: east"))
+                        .report()
+                        .warnings())
+                .noneMatch(warning -> warning.contains("js_domain"));
     }
 
     @Test
-    void shouldTellALeafNodeToKeepItsOwnSessions() {
+    void shouldLetALeafNodeWithoutJetStreamNameTheDomainOfItsHub() throws Exception {
         String text = "mqtt { port: 1883, js_domain: hub }, leafnodes { remotes: [{ url: 'nats://127.0.0.1:7422' }] }";
 
-        assertThat(ConfigFile.in(directory).problems(text))
+        assertThat(ConfigFile.in(directory)
+                        .load(text)
+                        .gateway()
+                        .mqtt()
+                        .options()
+                        .foreignDomain())
+                .isEqualTo("hub");
+        assertThat(ConfigFile.in(directory).problems(text.replace(", js_domain: hub", "")))
                 .singleElement()
                 .asString()
-                .contains("add jetstream {} with a domain of its own");
+                .contains("or name the domain of another cluster");
     }
 
     @ParameterizedTest
-    @CsvSource({"js_domain: other,another domain", "no_auth_user: nobody,no such user"})
+    @CsvSource({
+        "js_domain: other,no leaf link or gateway",
+        "js_domain: \"a.b\",one token",
+        "no_auth_user: nobody,no such user"
+    })
     void shouldRefuse(String setting, String reason) {
         assertThatThrownBy(() -> ConfigFile.in(directory).load("jetstream {}\nmqtt { port: 1883, " + setting + " }"))
                 .hasMessageContaining(reason);

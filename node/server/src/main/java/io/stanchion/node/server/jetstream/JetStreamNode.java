@@ -89,9 +89,9 @@ public final class JetStreamNode implements AutoCloseable {
                 ? parts.gateway().serverId()
                 : config.gateway().clusterName();
         this.mqtt = new MqttService(
-                new MqttCluster(cluster + " " + configured.domain(), parts, catalog, group),
+                new MqttCluster(cluster + " " + configured.domain(), parts, catalog, group, configured),
+                parts.accounts(),
                 parts.calls().context().timers());
-        parts.gateway().state().serveMqtt(mqtt);
         MqttConfig port = config.gateway().mqtt();
         catalog.onChange(account -> mqtt.updateLinkInterest(account, port.isOn() ? port.options() : null));
         server.serveJetStream(queries);
@@ -276,13 +276,16 @@ public final class JetStreamNode implements AutoCloseable {
     public boolean hasAnsweredAll() {
         return !resources.hasDelayedAcks()
                 && republisher.isIdle()
-                && mqtt.hasReleasedAll()
                 && calls.hasOnlyPulls()
                 && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }
 
     public boolean isEnabledIn(String account) {
         return configured.isEnabledIn(account);
+    }
+
+    public MqttService mqtt() {
+        return mqtt;
     }
 
     StreamCopier copier() {

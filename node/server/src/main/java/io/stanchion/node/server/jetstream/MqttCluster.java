@@ -6,7 +6,8 @@ import io.stanchion.gateway.service.StreamAccess;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as MQTT sees it. Thread-safe. */
-record MqttCluster(String name, JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group)
+record MqttCluster(
+        String name, JetStreamParts parts, StreamCatalog catalog, RaftGroupInfo group, ConfiguredJetStream configured)
         implements MqttService.Cluster {
     @Override
     public int nodeCount() {
@@ -16,6 +17,11 @@ record MqttCluster(String name, JetStreamParts parts, StreamCatalog catalog, Raf
     @Override
     public boolean isLeader() {
         return parts.raft().isLeaderReady();
+    }
+
+    @Override
+    public boolean isEnabledIn(String account) {
+        return configured.isEnabledIn(account);
     }
 
     @Override
