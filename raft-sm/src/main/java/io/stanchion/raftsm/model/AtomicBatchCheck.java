@@ -86,9 +86,10 @@ final class AtomicBatchCheck {
         }
         SubjectRow row = editor.subject(subject);
         long storedMax = config.getMaxMsgsPerSubject() - ofSubject;
-        return storedMax < 0 || (row != null && editor.hasAtLeast(row, storedMax + 1))
-                ? JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto()
-                : null;
+        if (storedMax < 0) {
+            return JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
+        }
+        return row == null ? null : StreamAppender.checkSubject(editor, row, storedMax + 1);
     }
 
     /** The counter after the messages so far. */

@@ -1,6 +1,7 @@
 package io.stanchion.raftsm.model;
 
 import com.google.protobuf.ByteString;
+import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,31 @@ final class PurgedRuns {
     /** Whether the row of a subject that has stored messages also counts purged ones. */
     boolean isAnyOf(SubjectRow subject) {
         return !isEmpty() && content.postings.first(subject) < content.firstRun;
+    }
+
+    /** The stored messages of a subject, but at most {@code max}; {@link WorkBudget#UNFINISHED} if the work runs out. Reads no purged run. */
+    long countStored(SubjectRow subject, long max, WorkBudget work) {
+        long zonesCost = (1 + (content.last - content.first) / Zone.SEQUENCES) * WorkBudget.ROW;
+        if (max > work.left() / WorkBudget.ROW && zonesCost < work.left()) {
+            work.spend(zonesCost);
+            MatchCount inZones = new MatchCounter(content, SubjectFilter.literal(subject.subject), work).sumOfZones();
+            if (inZones.isExact()) {
+                return Math.min(max, inZones.messages());
+            }
+        }
+        PostingUnion runs = new PostingUnion(content.postings, Order.ASCENDING);
+        runs.add(subject, content.firstRun, work);
+        long count = 0;
+        for (long next = runs.next(content.firstRun, work);
+                next != 0 && count < max;
+                next = runs.next(next + 1, work)) {
+            if (!work.isLeft()) {
+                return WorkBudget.UNFINISHED;
+            }
+            work.spend(WorkBudget.ROW);
+            count += content.run(next).countOf(subject.subject);
+        }
+        return Math.min(max, count);
     }
 
     /** The numbers of the stored messages of these subjects, in their order. Reads each purged run once at most. */

@@ -150,6 +150,11 @@ final class RunManifest extends IndexRow {
         return offset < 0 ? 0 : first + offset;
     }
 
+    /** The number of stored messages of a subject that has one here. */
+    int countOf(ByteString subject) {
+        return counts[subjects.indexOf(subject)];
+    }
+
     /** The first stored message of a subject that has one here. */
     long firstOf(ByteString subject) {
         int number = subjects.indexOf(subject);

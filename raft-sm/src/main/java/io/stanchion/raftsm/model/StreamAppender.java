@@ -404,9 +404,10 @@ sealed class StreamAppender permits ChannelStreamAppender {
         StreamContent content = editor.content();
         SubjectRow row = config.getMaxMsgsPerSubject() > 0 ? editor.subject(subject) : null;
         long freedBytes = 0;
-        if (row != null && editor.hasAtLeast(row, config.getMaxMsgsPerSubject())) {
+        ApiError full = row == null ? null : checkSubject(editor, row, config.getMaxMsgsPerSubject());
+        if (row != null && full != null) {
             if ((isResent || config.getDiscardNewPerSubject()) && rollup == Rollup.NONE) {
-                return JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
+                return full;
             }
             RunManifest run = editor.oldestRunOf(row);
             freedBytes = run.sizeAt(run.firstOf(row.subject));
@@ -416,6 +417,16 @@ sealed class StreamAppender permits ChannelStreamAppender {
         return config.getMaxBytes() > 0 && size > freedBytes && content.bytes - freedBytes + size > config.getMaxBytes()
                 ? JetStreamError.MAX_BYTES_EXCEEDED.toProto()
                 : null;
+    }
+
+    /** Returns an error unless the subject is known to have fewer messages than this. */
+    static @Nullable ApiError checkSubject(StreamContentEditor editor, SubjectRow row, long messages) {
+        long stored = editor.countUpTo(row, messages);
+        if (stored == WorkBudget.UNFINISHED) {
+            return JetStreamError.STORE_WORK_EXCEEDED.with(
+                    "too many messages of the subject to count while a purge is being cleaned up, try again");
+        }
+        return stored < messages ? null : JetStreamError.MAX_MESSAGES_PER_SUBJECT_EXCEEDED.toProto();
     }
 
     /** A message that no consumer needs takes a sequence like any other, and is removed at once. Its rollup applies. */

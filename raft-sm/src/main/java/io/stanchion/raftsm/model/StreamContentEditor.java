@@ -32,6 +32,9 @@ final class StreamContentEditor {
     /** A reader loads whole runs. Only atomic batches and counters can make a run much larger than a usual log entry. */
     private static final int RUN_BYTES_MAX = 512 << 10;
 
+    /** Each message pays for reading a few runs of its subject. */
+    private static final int COUNTING_WORK_MIN = 8 * WorkBudget.ROW;
+
     private static final ByteString PLACEHOLDER_SUBJECT = ByteString.copyFromUtf8("_");
     private static final ByteString PLACEHOLDER =
             RunRecordCursor.of(StreamRecordCursor.of(PLACEHOLDER_SUBJECT, ByteString.EMPTY, ByteString.EMPTY));
@@ -47,6 +50,9 @@ final class StreamContentEditor {
 
     /** The rows that this command has used. Saves computing their keys, which may need hashes. */
     private final Map<ByteString, SubjectRow> subjects = new LinkedHashMap<>();
+
+    /** The purged messages in the rows of the subjects that {@link #countUpTo} had to count. */
+    private final Map<ByteString, Long> purgedCounts = new LinkedHashMap<>();
 
     /** The last subject whose lookup has found no row. A publish asks for its subject several times. */
     private @Nullable ByteString absent;
@@ -137,13 +143,33 @@ final class StreamContentEditor {
         return row != null && content.hasMessages(row) ? row : null;
     }
 
-    /** Whether a subject has this many messages or more. It first removes as many purged messages from the row as the answer needs, and the work allows. */
-    boolean hasAtLeast(SubjectRow subject, long messages) {
-        boolean mayGoOn = !content.purged.isEmpty();
-        while (mayGoOn && subject.messages >= messages) {
-            mayGoOn = tryRemoveOldest(subject, content.first - 1) && work.isLeft();
+    /**
+     * The stored messages of a subject, but at most {@code max}; {@link WorkBudget#UNFINISHED} if both its purged and its stored messages are too many to count.
+     * Usually a few purged messages are removed from the row, and then the row has the answer.
+     */
+    long countUpTo(SubjectRow subject, long max) {
+        boolean mayHavePurged = !content.purged.isEmpty() && subject.messages >= max;
+        while (mayHavePurged) {
+            mayHavePurged = tryRemoveOldest(subject, content.first - 1) && subject.messages >= max;
+            if (mayHavePurged && !work.isLeft()) {
+                return content.purged.isAnyOf(subject) ? countBesidePurged(subject, max) : max;
+            }
         }
-        return subject.messages >= messages;
+        return Math.min(max, subject.messages);
+    }
+
+    private long countBesidePurged(SubjectRow subject, long max) {
+        Long purged = purgedCounts.get(subject.subject);
+        if (purged != null) {
+            return Math.min(max, subject.messages - purged);
+        }
+        WorkBudget counting = stream.askingWork();
+        counting.grant(COUNTING_WORK_MIN);
+        long stored = content.purged.countStored(subject, max, counting);
+        if (stored != WorkBudget.UNFINISHED && stored < max) {
+            purgedCounts.put(subject.subject, subject.messages - stored);
+        }
+        return stored;
     }
 
     private @Nullable SubjectRow rowOf(ByteString subject) {
@@ -310,6 +336,7 @@ final class StreamContentEditor {
             content.timers.onRemoved(sequence, subject, work);
         }
         if (sequence < content.first) {
+            purgedCounts.computeIfPresent(subject.subject, (same, count) -> count == 1 ? null : count - 1);
             stream.channel().changed();
         } else {
             zones.onRemoved(run, subject, sequence);

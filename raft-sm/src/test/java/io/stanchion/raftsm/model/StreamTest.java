@@ -303,6 +303,32 @@ class StreamTest {
         assertThat(store.indexRows()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 5", "1, 2500", "200, 5"})
+    void shouldNotCountPurgedMessagesAgainstALoweredLimitPerSubject(int subjects, int limit) {
+        StreamConfig.Builder config =
+                config().setDiscard(StreamConfig.Discard.NEW).setDiscardNewPerSubject(true);
+        apply(StreamCommands.create(config.setMaxMsgsPerSubject(1_000_000)));
+        while (stream().content().last() < 3 * Zone.SEQUENCES) {
+            apply(publish(subjects == 1 ? 4 : subjects, i -> "s." + i % subjects));
+        }
+        long end = stream().content().last();
+        for (int kept = 0; kept < limit - 2; kept++) {
+            apply(publish(subjects, i -> "s." + i));
+        }
+        assertThat(apply(StreamCommands.purge(PurgeProto.newBuilder().setSequence(end + 1)))
+                        .getPurged())
+                .isEqualTo(end);
+        apply(update(config.setMaxMsgsPerSubject(limit)));
+
+        assertThat(errorOf(publish(2 * subjects, i -> "s." + i % subjects))).isEmpty();
+        assertThat(errorOf(publish(1, i -> "s.0"))).isEqualTo("MAX_MESSAGES_PER_SUBJECT_EXCEEDED");
+
+        apply(TICK);
+        tickUntilFinished();
+        assertThat(stream().content().messages()).isEqualTo((long) subjects * limit);
+    }
+
     @Test
     void shouldLeaveTheRestOfALoweredLimitToTicks() {
         apply(StreamCommands.create(config()));
