@@ -30,7 +30,6 @@ final class StreamApi {
         StreamConfig config = rules(call).forCreate(call.stream(), StreamConfigJson.read(call.body()));
         checkPlacement(call, config);
         checkChannels(call, config);
-        checkImports(call, config);
         call.append(
                 commandFor(call, config).setCreate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
@@ -50,7 +49,6 @@ final class StreamApi {
         StreamConfig config = rules(call).forUpdate(call.stream(), StreamConfigJson.read(call.body()));
         checkPlacement(call, config);
         checkChannels(call, config);
-        checkImports(call, config);
         call.append(
                 commandFor(call, config).setUpdate(config),
                 reply -> call.afterCatalogUpdate(updated -> {
@@ -88,18 +86,6 @@ final class StreamApi {
         return !call.isOfOperator() && !StreamSources.of(config).isEmpty()
                 ? StreamCommand.newBuilder().setUnauthorizedOrigins(!mayRead)
                 : StreamCommand.newBuilder();
-    }
-
-    static void checkImports(ApiCall call, StreamConfig config) throws ApiException {
-        ApiException.refuseIf(
-                !call.context()
-                        .service()
-                        .subscriptions()
-                        .hasRoomForStream(config.getSubjectsList().stream()
-                                .map(Subject::of)
-                                .toList()),
-                JetStreamError.RESOURCES_EXHAUSTED,
-                "the subjects of this account's streams overlap too many imports; use fewer subjects or imports, or raise STANCHION_HEAP");
     }
 
     static void checkChannels(ApiCall call, StreamConfig config) throws ApiException {

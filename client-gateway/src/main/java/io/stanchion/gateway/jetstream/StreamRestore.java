@@ -87,7 +87,6 @@ final class StreamRestore extends StreamTransfer implements ArchiveSink {
             StreamConfig config = LoadedConfigs.stream(
                     call.stream(), JsonFields.copyOf(call.body(), "config"), StreamApi.rules(call));
             StreamApi.checkChannels(call, config);
-            StreamApi.checkImports(call, config);
             ArchivedState announced = ArchivedState.read(JsonFields.copyOf(call.body(), "state"));
             StreamCommand.Builder begin = StreamApi.withOriginAccess(call, config)
                     .setLoad(LoadProto.newBuilder()

@@ -14,6 +14,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
+import io.stanchion.gateway.core.account.AccountSubscriptions;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.account.Import;
 import io.stanchion.gateway.core.account.Import.Kind;
@@ -27,6 +28,7 @@ import io.stanchion.proto.Login;
 import io.stanchion.proto.StreamRecordCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -291,36 +293,61 @@ class StreamImportsTest {
     }
 
     @Test
-    void shouldRefuseOnlyNewSubjectsThatOverlapTooManyImports() {
+    void shouldAcceptAStreamWhoseSubjectsOverlapManyImports() {
         importMany(30);
-        js.onStream("W", wideSubjects("a", 20));
 
         js.ask(
-                "$JS.API.STREAM.UPDATE.W",
-                "{'name':'W','subjects':['" + String.join("','", wideSubjects("a", 21)) + "']}");
-        assertThat(js.answers).isEmpty();
-        js.ask(
                 "$JS.API.STREAM.CREATE.X",
-                "{'name':'X','subjects':['" + String.join("','", wideSubjects("b", 20)) + "']}");
-        assertThat(js.answer()).contains("overlap too many imports");
+                "{'name':'X','subjects':['" + String.join("','", wideSubjects("b", 100)) + "']}");
+
+        assertThat(js.answers).isEmpty();
     }
 
     @Test
-    void shouldReportImportsThatDoNotFitAndSubscribeWhenMemoryIsFree() {
+    void shouldStoreEachImportedMessageOnceWhenThePairsExceedTheMemory() {
         js.onStream("W", wideSubjects("a", 100));
+        importMany(20);
         importMany(30);
-        js.onStream("X", wideSubjects("b", 2));
-        long poolBytes = accounts.subscriptionMemory().maxBytes();
-        assertThat(accounts.subscriptionMemory().takenBytes()).isBetween(poolBytes / 5, poolBytes / 4);
+        List<String> published = IntStream.range(0, 3_000)
+                .mapToObj(i -> "w.a" + i / 30 + "." + i % 30)
+                .toList();
+
+        for (String subject : published) {
+            assertThat(other.publish(message(subject, ROOT))).as(subject).isTrue();
+        }
+
+        assertThat(other.publish(message("w.none.0", ROOT))).isFalse();
+        assertThat(stored()).isEqualTo(published);
+        assertThat(accounts.subscriptionMemory().takenBytes())
+                .isLessThan(accounts.subscriptionMemory().maxBytes() / 4);
+    }
+
+    @Test
+    void shouldReportOtherSubscriptionsThatDoNotFitAndSubscribeWhenMemoryIsFree() {
+        importMany(30);
+        var subscriptions = Arrays.stream(wideSubjects("a", 100))
+                .map(subject -> accounts.named("A")
+                        .subscriptions()
+                        .subscribe(Subject.of(subject), SubscriptionScope.CLUSTER, message -> true))
+                .toList();
         assertThat(accounts.limitCounters().count(Limit.IMPORT_MEMORY)).isPositive();
 
-        js.service.onStreamDeleted("W");
+        subscriptions.subList(0, 99).forEach(AccountSubscriptions.Subscription::close);
         accounts.retryImports();
-        other.publish(message("w.b0.29", ROOT));
-        other.publish(message("w.b1.29", ROOT));
 
-        assertThat(stored()).containsExactly("w.b0.29", "w.b1.29");
-        setImports("A");
+        assertThat(other.hasInterest(Subject.of("w.a99.29"))).isTrue();
+    }
+
+    @Test
+    void shouldEndASharedSubscriptionWithItsImportOrItsLastStream() {
+        js.onStream("W", wideSubjects("a", 100));
+        importMany(30);
+
+        importMany(29);
+        assertThat(other.hasInterest(Subject.of("w.a0.29"))).isFalse();
+
+        js.service.onStreamDeleted("W");
+        assertThat(other.hasInterest(Subject.of("w.a0.0"))).isFalse();
         assertThat(accounts.subscriptionMemory().takenBytes()).isZero();
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
+import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
@@ -11,9 +12,7 @@ import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.core.router.SubscriptionHeapCost;
 import io.stanchion.limit.Limit;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class AccountSubscriptions {
     /** Subjects times imports can be millions. So the internal subscriptions of an account get one part in this many of the memory. */
     private static final int MEMORY_DIVISOR = 4;
+
+    /** The subjects of streams get only this part, because they can {@link SharedImportSubscriptions share} subscriptions. */
+    private static final int STREAMS_MEMORY_DIVISOR = 8;
 
     /** After this many pairs of a subscription and an import, a change of the imports continues in the account's own turns. */
     private static final int PAIRS_PER_TURN = 20_000;
@@ -52,6 +54,8 @@ public final class AccountSubscriptions {
     private final Set<Subscription> outdated = new LinkedHashSet<>();
 
     private boolean isRenewing;
+
+    private final SharedImportSubscriptions shared = new SharedImportSubscriptions();
 
     /** The routers of the accounts that have imported a service of this account, by name. */
     private final Map<String, Router> importers = new ConcurrentHashMap<>();
@@ -91,33 +95,6 @@ public final class AccountSubscriptions {
     public boolean hasRoomInImports(Subject pattern, Subject queueGroup) {
         return streams.stream()
                 .allMatch(stream -> stream.hasRoomFor(queueGroup) || stream.exportedPattern(pattern) == null);
-    }
-
-    /** Whether the account's share of the memory lets a stream with these subjects subscribe to all matching imports. */
-    public boolean hasRoomForStream(List<Subject> subjects) {
-        if (fitsImports(subjects)) {
-            return true;
-        }
-        Set<Subject> added = new HashSet<>(subjects);
-        internal.forEach(present -> added.remove(present.pattern));
-        return fitsImports(added);
-    }
-
-    private boolean fitsImports(Collection<Subject> patterns) {
-        long freeBytes = freeBytes();
-        for (Subject pattern : patterns) {
-            for (Subject exported : importedPatterns(pattern)) {
-                freeBytes -= SubscriptionHeapCost.local(exported, null, NO_SID);
-                if (freeBytes < 0) {
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    private long freeBytes() {
-        return memory.maxBytes() / MEMORY_DIVISOR - importedBytes.get();
     }
 
     /** The patterns that a subscription to this pattern has in other accounts. */
@@ -167,6 +144,7 @@ public final class AccountSubscriptions {
     void setStreams(List<ImportedStream> changed) {
         streamsOfMqttCopies =
                 changed.stream().filter(ImportedStream::canBringMqttCopies).toList();
+        shared.setImports(changed);
         streams = changed;
         renew(internal);
     }
@@ -217,7 +195,10 @@ public final class AccountSubscriptions {
         private final SubscriptionHandle own;
 
         /** Null when closed. */
-        private @Nullable Map<ImportedStream, SubscriptionHandle> imported = Map.of();
+        private volatile @Nullable Map<ImportedStream, SubscriptionHandle> imported = Map.of();
+
+        /** Null unless the {@link #shared} subscriptions serve all other imports. That is never reversed: a switch could lose or repeat a message. */
+        private @Nullable SubscriptionHandle sharing;
 
         private Subscription(
                 Subject pattern, @Nullable Subject queueGroup, SubscriptionScope scope, Subscriber subscriber) {
@@ -236,7 +217,8 @@ public final class AccountSubscriptions {
                 return;
             }
             Map<ImportedStream, SubscriptionHandle> after = new HashMap<>();
-            for (ImportedStream stream : streams) {
+            List<ImportedStream> present = streams;
+            for (ImportedStream stream : present) {
                 SubscriptionHandle part = before.containsKey(stream) ? before.get(stream) : subscribeTo(stream);
                 if (part != null) {
                     after.put(stream, part);
@@ -248,25 +230,46 @@ public final class AccountSubscriptions {
                 }
             });
             imported = Map.copyOf(after);
+            if (canShare() && incomplete.remove(this)) {
+                sharing = shared.join(pattern, stream -> lacksPartIn(stream) ? subscriber : null);
+            }
+            if (sharing != null) {
+                present.stream()
+                        .filter(stream -> lacksPartIn(stream) && stream.exportedPattern(pattern) != null)
+                        .forEach(shared::cover);
+            }
+        }
+
+        /** Not every import that matches the copies of MQTT messages may bring them. */
+        private boolean canShare() {
+            return scope == SubscriptionScope.STREAM && queueGroup == null && !MqttLinkSubjects.contains(pattern);
+        }
+
+        private boolean lacksPartIn(ImportedStream stream) {
+            Map<ImportedStream, SubscriptionHandle> parts = imported;
+            return parts != null && !parts.containsKey(stream);
         }
 
         private @Nullable SubscriptionHandle subscribeTo(ImportedStream stream) {
             if (subscriber.receiver() != null) {
                 return stream.subscribe(pattern, queueGroup, scope, subscriber);
             }
-            Subject exported = incomplete.contains(this) ? null : stream.exportedPattern(pattern);
+            Subject exported = sharing != null || incomplete.contains(this) ? null : stream.exportedPattern(pattern);
             if (exported == null) {
                 return null;
             }
             long bytes = SubscriptionHeapCost.local(exported, queueGroup, NO_SID);
-            if (bytes > freeBytes() || !memory.tryTake(owner, bytes, 0)) {
+            long bytesMax = memory.maxBytes() / (canShare() ? STREAMS_MEMORY_DIVISOR : MEMORY_DIVISOR);
+            if (importedBytes.get() + bytes > bytesMax || !memory.tryTake(owner, bytes, 0)) {
                 incomplete.add(this);
-                router.limitCounters()
-                        .record(
-                                Limit.IMPORT_MEMORY,
-                                "JetStream misses imported messages for lack of memory; use fewer imports or stream subjects, or raise STANCHION_HEAP account={} subject={}",
-                                owner.account(),
-                                pattern);
+                if (!canShare()) {
+                    router.limitCounters()
+                            .record(
+                                    Limit.IMPORT_MEMORY,
+                                    "JetStream misses imported acks or copies for lack of memory; use fewer imports or subscriptions, or raise STANCHION_HEAP account={} subject={}",
+                                    owner.account(),
+                                    pattern);
+                }
                 return null;
             }
             importedBytes.addAndGet(bytes);
@@ -294,6 +297,9 @@ public final class AccountSubscriptions {
                 own.close();
                 imported.values().forEach(SubscriptionHandle::close);
                 imported = null;
+                if (sharing != null) {
+                    sharing.close();
+                }
             }
         }
     }
