@@ -55,17 +55,17 @@ final class ApiResponseSender {
 
     /** Sends a header block and a payload. The charge of a large message is released when all subscribers have read it. */
     void sendMessage(ReplyAddress to, int headerBytes, ByteString content, MemoryCharge charge) {
-        withBuffer(content, charge, buffer -> routerOf(to).publish(to.message(headerBytes, buffer)));
+        withBuffer(content, charge::release, buffer -> routerOf(to).publish(to.message(headerBytes, buffer)));
     }
 
-    /** Passes on the content as the buffer of a message, which is valid during that call. The charge is released as in {@link #sendMessage}. */
-    static void withBuffer(ByteString content, MemoryCharge charge, Consumer<ByteBuf> publish) {
+    /** Passes on the content as the buffer of a message, which is valid during that call. The memory is released as in {@link #sendMessage}. */
+    static void withBuffer(ByteString content, Runnable release, Consumer<ByteBuf> publish) {
         if (content.size() <= ChunkedBuffer.SMALL_BYTES_MAX) {
-            charge.release();
+            release.run();
             publish.accept(Unpooled.wrappedBuffer(content.toByteArray()));
             return;
         }
-        ChunkedBuffer chunks = new ChunkedBuffer(charge::release);
+        ChunkedBuffer chunks = new ChunkedBuffer(release);
         for (int start = 0; start < content.size(); start += ChunkedBuffer.CHUNK_BYTES) {
             chunks.append(content.substring(start, Math.min(content.size(), start + ChunkedBuffer.CHUNK_BYTES))
                     .toByteArray());

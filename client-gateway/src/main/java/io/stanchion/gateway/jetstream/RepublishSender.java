@@ -5,8 +5,6 @@ import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
@@ -47,14 +45,19 @@ public final class RepublishSender {
     }
 
     /**
-     * Returns false if the message is dropped for lack of memory, or because its data is deleted.
+     * Returns false if the message is dropped because its data is not available.
      *
      * @param message without its data
      * @param previous the sequence of the message before it with the same subject
-     * @param data called only if the data is needed; gives null if the message was deleted meanwhile
+     * @param data called only if the data is needed; gives null if it is not available
+     * @param hold keeps the memory of the message charged until its result is run, when all subscribers have read a large message
      */
     public boolean tryPublish(
-            StoredMessage message, long previous, int dataBytes, Supplier<@Nullable ByteString> data) {
+            StoredMessage message,
+            long previous,
+            int dataBytes,
+            Supplier<@Nullable ByteString> data,
+            Supplier<Runnable> hold) {
         Subject stored = Subject.ofBytes(message.getSubject().toByteArray());
         Subject subject = transform.apply(stored);
         Router router = context.router();
@@ -71,21 +74,9 @@ public final class RepublishSender {
                 config.getName(),
                 message,
                 isHeadersOnly ? List.of(last, "Nats-Msg-Size: " + dataBytes) : List.of(last));
-        int bytes = headers.size() + (isHeadersOnly ? 0 : dataBytes);
-        MemoryCharge charge = context.newCharge(ServerSender.EVENTS);
-        if (bytes > ChunkedBuffer.SMALL_BYTES_MAX && !charge.tryResize(bytes)) {
-            return false;
-        }
-        ByteString body = null;
-        try {
-            body = isHeadersOnly ? ByteString.EMPTY : data.get();
-        } finally {
-            if (body == null) {
-                charge.release();
-            }
-        }
+        ByteString body = isHeadersOnly ? ByteString.EMPTY : data.get();
         if (body != null) {
-            ApiResponseSender.withBuffer(headers.concat(body), charge, content -> {
+            ApiResponseSender.withBuffer(headers.concat(body), hold.get(), content -> {
                 AuthorizedRecipient recipient = InboxPrefix.of(subject) == null ? ANYONE : UNTRUSTED;
                 router.publishOrQueue(new Message(
                         subject,

@@ -217,7 +217,7 @@ public final class Streams {
         return shareOf(account, work);
     }
 
-    /** How much the publishes of an account in the present entry may still match their subjects with filters. */
+    /** How much the publishes of an account in the present entry may still match their subjects with filters, or count their messages. */
     WorkBudget askingWork(String account) {
         return shareOf(account, askingWork);
     }
@@ -585,6 +585,11 @@ public final class Streams {
             events = new ArrayList<>(2);
         }
         events.add(event);
+    }
+
+    /** The events since the last {@link #drainEvents}, in order. The caller must not change the list. */
+    public List<ReplicaEvent> events() {
+        return events;
     }
 
     /** Removes and returns the events since the last call, in order. */

@@ -13,6 +13,7 @@ import io.stanchion.raftsm.model.LinkAssignment;
 import io.stanchion.raftsm.model.MachineState;
 import io.stanchion.raftsm.model.MachineTotals;
 import io.stanchion.raftsm.model.ReplicaEvent;
+import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import io.stanchion.raftsm.model.Sessions;
 import io.stanchion.raftsm.model.row.Digest;
 import io.stanchion.raftsm.model.view.StateQueries;
@@ -44,6 +45,7 @@ final class Replica {
 
     private final Store store;
     private final MachineState state;
+    private final RoleListener role;
     private final LogRetention retention;
     private final Runnable snapshotDue;
 
@@ -68,20 +70,33 @@ final class Replica {
 
     /**
      * @param effects for the leader, in order
-     * @param events for this node, in order
+     * @param events for this node, in order, without those that {@link #apply} has reported itself
      */
     record Applied(ByteString reply, List<Effect> effects, List<ReplicaEvent> events) {}
 
-    /** Measures the commands of one entry, so that their gateway can throttle an account whose commands are slow. */
-    private static final class CommandTimer implements BatchApplier.Timing {
+    /** Measures the commands of one entry, so that their gateway can throttle an account whose commands are slow, or whose republishing is behind. */
+    private final class CommandTimer implements BatchApplier.Timing {
         private final BatchReply.Builder times = BatchReply.newBuilder();
         private long begunNanos = System.nanoTime();
+        private int seenEvents;
 
         @Override
         public void onApplied() {
             long now = System.nanoTime();
             times.addApplyMicros((int) TimeUnit.NANOSECONDS.toMicros(now - begunNanos));
             begunNanos = now;
+            int pauseMicros = 0;
+            for (List<ReplicaEvent> events = state.streams().events(); seenEvents < events.size(); seenEvents++) {
+                if (events.get(seenEvents) instanceof MessagesToRepublish stored) {
+                    pauseMicros = role.republishPauseMicros(stored.account());
+                }
+            }
+            if (pauseMicros > 0) {
+                while (times.getPauseMicrosCount() < times.getApplyMicrosCount() - 1) {
+                    times.addPauseMicros(0);
+                }
+                times.addPauseMicros(pauseMicros);
+            }
         }
 
         /** Protobuf merges concatenated messages. */
@@ -105,6 +120,7 @@ final class Replica {
                 failure -> onWriteFailure(setup.role(), isStopping.getAsBoolean(), failure));
         store.runs().keepForDelivery(mayDeliver);
         state = store.machine();
+        role = setup.role();
         changing = store.changing();
         feed = new ChangeFeed(state, changing, position().index());
         totals = state.totals();
@@ -139,6 +155,11 @@ final class Replica {
     /** @param content of the entry, unencrypted */
     Applied apply(LogEntryProto entry, ByteString content, CommandCursor cursor) {
         BatchApplier.Result result = change(entry.getTerm(), entry.getIndex(), parse(content), content.size(), cursor);
+        for (ReplicaEvent event : state.streams().events()) {
+            if (event instanceof MessagesToRepublish) {
+                role.onReplicaEvent(event); // before the store drops the data that this entry has deleted
+            }
+        }
         store.applied(state, new LogPosition(entry.getTerm(), entry.getIndex()), content.size());
         feed.onReadable(entry.getIndex());
         totals = state.totals();
@@ -157,7 +178,9 @@ final class Replica {
         List<ReplicaEvent> ofStreams = state.streams().drainEvents();
         return ofStreams.isEmpty()
                 ? ofDigests
-                : Stream.concat(ofStreams.stream(), ofDigests.stream()).toList();
+                : Stream.concat(ofStreams.stream(), ofDigests.stream())
+                        .filter(event -> !(event instanceof MessagesToRepublish))
+                        .toList();
     }
 
     private BatchApplier.Result change(long term, long index, Batch batch, int bytes, CommandCursor cursor) {

@@ -21,8 +21,16 @@ public interface RoleListener {
     /** The leader, as far as this node knows, has changed; empty if unknown. On any thread. */
     void onLeaderChanged(String leaderNodeId);
 
-    /** Called on leaders and followers, in log order, on the apply thread. */
+    /**
+     * Called on leaders and followers, in log order, on the apply thread. A {@link ReplicaEvent.MessagesToRepublish} precedes the other events of its
+     * entry. During that call, the data of its large messages can be read, also if the entry has deleted them.
+     */
     void onReplicaEvent(ReplicaEvent replicaEvent);
+
+    /** How long an account should wait after a command that has stored messages to republish; usually 0. On the apply thread. */
+    default int republishPauseMicros(String account) {
+        return 0;
+    }
 
     /**
      * An entry is about to be appended, or to be applied. On a thread of Ratis, or on the apply thread.

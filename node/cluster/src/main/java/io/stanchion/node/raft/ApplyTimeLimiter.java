@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  * on the stored state is charged at least a fixed amount. An empty window takes any item: a wrong measurement, as after a pause of the garbage
  * collector, costs a few round trips and stops nobody.
  *
+ * <p>The leader republishes messages after it has applied them. If that is behind, it names a pause. The pause closes the window, and also counts as
+ * apply time, so that only a few items follow it.
+ *
  * <p>Owned by the thread that works for {@link BatchingProposer}.
  */
 final class ApplyTimeLimiter {
@@ -46,6 +49,8 @@ final class ApplyTimeLimiter {
 
     private long itemNanos;
     private long inFlightNanos;
+    private boolean isPaused;
+    private long pauseEndNanos;
 
     /** What one batch has taken from the windows. */
     static final class Charges {
@@ -64,6 +69,15 @@ final class ApplyTimeLimiter {
             }
         }
 
+        /** @param pauseMicros for each command up to the last one with a pause */
+        void pause(List<Integer> pauseMicros, long now) {
+            for (int i = 0; i < pauseMicros.size(); i++) {
+                Charge charge = byCommand.get(i);
+                charge.pauseNanos = Math.max(charge.pauseNanos, TimeUnit.MICROSECONDS.toNanos(pauseMicros.get(i)));
+            }
+            byWindow.forEach((window, charge) -> window.pause(charge.pauseNanos, now));
+        }
+
         /** @param applyMicros for each command; empty if they were not measured */
         void release(List<Integer> applyMicros) {
             for (int i = 0; i < applyMicros.size(); i++) {
@@ -77,15 +91,28 @@ final class ApplyTimeLimiter {
         private int items;
         private long expectedNanos;
         private long measuredNanos;
+        private long pauseNanos;
     }
 
     boolean isFull() {
         return inFlightNanos >= NANOS_MAX;
     }
 
+    boolean isPausedAt(long now) {
+        isPaused &= now - pauseEndNanos < 0;
+        return isPaused;
+    }
+
+    private void pause(long nanos, long now) {
+        if (nanos > 0 && (!isPaused || now + nanos - pauseEndNanos > 0)) {
+            isPaused = true;
+            pauseEndNanos = now + nanos;
+        }
+    }
+
     private void release(Charge charge) {
         inFlightNanos -= charge.expectedNanos;
-        itemNanos = Math.max(itemNanos / DECAY, charge.measuredNanos / charge.items);
+        itemNanos = Math.max(itemNanos / DECAY, (charge.measuredNanos + charge.pauseNanos) / charge.items);
     }
 
     private static long nanosMinOf(ProposalItem item) {

@@ -92,7 +92,9 @@ final class GroupCommit {
     /** The oldest batch in flight was answered. */
     void onAnswered(LogBatch batch, long now) {
         unansweredBytes -= batch.bytes();
-        unanswered.remove().release(batch.applyMicros());
+        ApplyTimeLimiter.Charges charges = unanswered.remove();
+        charges.pause(batch.pauseMicros(), now);
+        charges.release(batch.applyMicros());
         if (unanswered.isEmpty()) {
             linger.begin(batch, waiting, now);
         }

@@ -285,6 +285,11 @@ final class LogBatch {
         return reply == null ? List.of() : reply.getApplyMicrosList();
     }
 
+    /** How long the account of each command should wait; usually empty. */
+    List<Integer> pauseMicros() {
+        return reply == null ? List.of() : reply.getPauseMicrosList();
+    }
+
     void recordRefusals(RefusalRecorder refusals) {
         List<ReplyProto> replies = reply == null ? List.of() : reply.getRepliesList();
         for (int i = 0; i < Math.min(replies.size(), accounts.size()); i++) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each account has two shares: one for the commands of JetStream, and one for its messages and the commands of NATS Streaming. So a long
  * purge does not hold up the publishers of its own account. The shares take turns by bytes (deficit round-robin), and a share is passed over while
- * its {@link ApplyTimeLimiter} is full. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
+ * its {@link ApplyTimeLimiter} is full or paused. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
  * shares: they are few, and deliveries depend on them.
  *
  * <p>A share also waits while its next message would pass an earlier command for the same stream. Otherwise a purge could delete a message that was
@@ -49,6 +49,10 @@ final class ProposalQueue {
 
     // Owned by the consuming thread
     private long delayableTaken;
+
+    /** The time of the last {@link #isDue}. */
+    private long checkedNanos;
+
     private final Share ofServer;
     private final Map<String, Share> messageShares = new HashMap<>();
     private final Map<String, Share> jetStreamShares = new HashMap<>();
@@ -77,10 +81,12 @@ final class ProposalQueue {
         /** Whether the queued work must wait for the window. Records the start of a pause. */
         boolean checkPaused() {
             boolean wasPaused = isPaused;
-            isPaused = window.isFull();
+            isPaused = window.isFull() || window.isPausedAt(checkedNanos);
             if (isPaused && !wasPaused) {
                 limitCounters.record(
-                        Limit.APPLY_TIME, "requests wait until earlier ones are applied account={}", account);
+                        Limit.APPLY_TIME,
+                        "requests wait until earlier ones are applied or republished account={}",
+                        account);
             }
             return isPaused;
         }
@@ -152,6 +158,7 @@ final class ProposalQueue {
 
     /** Whether to make a batch now, because an item is urgent, was flushed, or has waited for {@link #DELAY_NANOS}. */
     boolean isDue(long now) {
+        checkedNanos = now;
         if (urgent.get() > 0 || delayableTaken < delayableFlushed.get()) {
             return true;
         }

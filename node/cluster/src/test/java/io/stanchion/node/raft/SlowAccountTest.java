@@ -84,6 +84,30 @@ class SlowAccountTest extends LogFixture {
         assertThat(inFlightOf("EVE")).isEqualTo(3_000);
     }
 
+    @Test
+    void shouldPauseOnlyTheAccountWhoseRepublishingIsBehind() {
+        publishIn("ANN", 1);
+        publishIn("EVE", 1);
+        turn();
+        ManualBatchSubmitter.Attempt first = leader.last();
+        BatchReply.Builder reply = first.apply().toBuilder();
+        for (CommandProto command : first.batch.getCommandsList()) {
+            reply.addPauseMicros(command.getAppend().getChannel().startsWith("EVE") ? 1_000_000 : 0);
+        }
+        first.answer(reply.build());
+        turn();
+
+        publishIn("EVE", 10);
+        publishIn("ANN", 10);
+        pass(SECOND - 1);
+        assertThat(inFlightOf("ANN")).isEqualTo(10);
+        assertThat(inFlightOf("EVE")).isZero();
+        assertThat(limitCounters.count(Limit.APPLY_TIME)).isPositive();
+
+        pass(1);
+        assertThat(inFlightOf("EVE")).isOne();
+    }
+
     private void createStreams(int count) {
         StreamCommand create = StreamCommand.newBuilder()
                 .setAccount("EVE")

@@ -116,6 +116,12 @@ final class ReplicaEventDispatcher implements RoleListener {
         dataWatchers.forEach(watcher -> watcher.onReplicaEvent(replicaEvent));
     }
 
+    @Override
+    public int republishPauseMicros(String account) {
+        JetStreamNode node = jetStream;
+        return node == null ? 0 : node.republishPauseMicros(account);
+    }
+
     private void tellJetStream(Consumer<JetStreamNode> event) {
         JetStreamNode node = jetStream;
         if (node != null) {

@@ -267,6 +267,11 @@ public final class JetStreamNode implements AutoCloseable {
         }
     }
 
+    /** How long an account should wait before it stores more messages to republish; usually 0. */
+    public int republishPauseMicros(String account) {
+        return republisher.pauseMicros(account);
+    }
+
     /** The running services, by account. */
     public Map<String, JetStreamService> services() {
         return catalog.services();

@@ -22,19 +22,38 @@ import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import io.stanchion.raftsm.store.MessageReader;
 import io.stanchion.raftsm.store.WaitingReader;
 import io.stanchion.thread.Threads;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Republishes the messages that are stored in the {@link OwnTerm}. Like all plain messages, they arrive at most once: apply never waits for
- * them. Thread-safe; those of an account are published in order, on the threads {@code jetstream-republish}.
+ * Republishes the messages that are stored in the {@link OwnTerm}. Apply never waits for them. They wait in memory, because their stream may delete
+ * them at once, and an account with a backlog is {@link #pauseMicros paused}. Thread-safe; the messages of an account are published in order, on the
+ * threads {@code jetstream-republish}.
  */
 final class Republisher implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Republisher.class);
 
     /** The heap that a waiting message takes besides its record. */
     private static final int OVERHEAD_BYTES = 128;
+
+    /** An account is paused while its backlog exceeds this part of the pool. */
+    private static final int BACKLOG_DIVISOR = 8;
+
+    /** A pause cannot stop the atomic batches and large messages that all nodes have in flight. So a burst may take this multiple of the pool. */
+    private static final int BURST_FACTOR = 8;
+
+    /** Below the request timeouts of clients. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final JetStreamParts parts;
     private final LimitCounters limitCounters;
@@ -43,16 +62,50 @@ final class Republisher implements AutoCloseable {
     private final FairExecutor threads =
             new FairExecutor(Threads.numberedDaemons("jetstream-republish"), new ConcurrencyLimits(2, 1, 1));
 
-    /** Lets the messages of one command wait beyond the memory. An atomic batch may never fit, and may have displaced its own messages. */
-    private final Semaphore overdraft = new Semaphore(1);
+    private final long backlogBytesMax;
+
+    /** Only the accounts with messages that wait. Guarded by itself. */
+    private final Map<String, Backlog> backlogs = new HashMap<>();
 
     private volatile boolean isLeading;
+
+    private static final class Backlog {
+        private final Queue<Long> queuedNanos = new ArrayDeque<>();
+        private long bytes;
+    }
+
+    /** The messages of one command. Their memory stays charged until they are published, and the subscribers have read the large ones. */
+    private static final class Waiting {
+        private final MessagesToRepublish stored;
+        private final MemoryCharge charge;
+        private final AtomicInteger holders = new AtomicInteger(1);
+
+        /** The data of large messages, by sequence. */
+        private final Map<Long, @Nullable ByteString> data = new HashMap<>();
+
+        Waiting(MessagesToRepublish stored, MemoryCharge charge) {
+            this.stored = stored;
+            this.charge = charge;
+        }
+
+        Runnable hold() {
+            holders.incrementAndGet();
+            return this::release;
+        }
+
+        void release() {
+            if (holders.decrementAndGet() == 0) {
+                charge.release();
+            }
+        }
+    }
 
     Republisher(JetStreamParts parts, StreamCatalog catalog, MemoryPlan plan) {
         this.parts = parts;
         this.catalog = catalog;
         this.limitCounters = plan.limitCounters();
-        this.memory = ClientMemoryQuota.forQueuedItems(plan.bytes(MemoryPool.REPUBLISHING));
+        this.memory = ClientMemoryQuota.forQueuedItems(BURST_FACTOR * plan.bytes(MemoryPool.REPUBLISHING));
+        this.backlogBytesMax = plan.bytes(MemoryPool.REPUBLISHING) / BACKLOG_DIVISOR;
     }
 
     void setLeading(boolean leads) {
@@ -60,33 +113,45 @@ final class Republisher implements AutoCloseable {
     }
 
     boolean isIdle() {
-        return memory.takenBytes() == 0;
+        synchronized (backlogs) {
+            return backlogs.isEmpty();
+        }
     }
 
-    /** Called on the apply thread. */
+    /** For an account with a large backlog, the time that its oldest message has waited. So the pauses grow until the backlog shrinks. */
+    int pauseMicros(String account) {
+        synchronized (backlogs) {
+            Backlog backlog = backlogs.get(account);
+            long nanos = backlog == null || backlog.bytes <= backlogBytesMax
+                    ? 0
+                    : Math.min(PAUSE_NANOS_MAX, System.nanoTime() - backlog.queuedNanos.element());
+            return (int) TimeUnit.NANOSECONDS.toMicros(nanos);
+        }
+    }
+
+    /** Called on the apply thread, while the store still has the data of the large messages. */
     void onStored(MessagesToRepublish stored) {
         JetStreamService service = catalog.services().get(stored.account());
         if (service == null) {
             return;
         }
-        int bytes = stored.messages().stream()
-                .mapToInt(message -> OVERHEAD_BYTES + message.run().size())
-                .sum();
+        long overheadBytes = (long) OVERHEAD_BYTES * stored.messages().size();
+        long bytes = overheadBytes;
+        Map<Long, LargeMessageReference> large = new HashMap<>();
+        for (MessagesToRepublish.Message message : stored.messages()) {
+            bytes += message.run().size();
+            LargeMessageReference reference = LargeMessageReference.tryParseRun(message.run());
+            if (reference != null && !stored.config().getRepublish().getHeadersOnly()) {
+                large.put(message.sequence(), reference);
+                bytes += reference.dataBytes();
+            }
+        }
         MemoryCharge charge = new MemoryCharge(
                 memory,
                 ClientMemoryQuota.Owner.of(stored.account(), stored.config().getName(), 0));
         boolean keepsRecords = charge.tryResize(bytes);
-        if (!keepsRecords
-                && !charge.tryResize((long) OVERHEAD_BYTES * stored.messages().size())) {
+        if (!keepsRecords && !charge.tryResize(overheadBytes)) {
             onDropped(stored, stored.messages().size());
-            return;
-        }
-        if (!keepsRecords && stored.config().getAllowAtomic() && overdraft.tryAcquire()) {
-            threads.execute(stored.account(), () -> {
-                publish(stored, service);
-                overdraft.release();
-                charge.release();
-            });
             return;
         }
         // A slice would keep its whole log entry in memory. A record that is not kept is read from the store.
@@ -99,15 +164,54 @@ final class Republisher implements AutoCloseable {
                                 ? UnsafeByteOperations.unsafeWrap(message.run().toByteArray())
                                 : ByteString.EMPTY))
                 .toList();
-        MessagesToRepublish waiting =
-                new MessagesToRepublish(stored.account(), stored.streamId(), stored.config(), copies);
-        threads.execute(stored.account(), () -> {
-            publish(waiting, service);
-            charge.release();
+        Waiting waiting = new Waiting(
+                new MessagesToRepublish(stored.account(), stored.streamId(), stored.config(), copies), charge);
+        if (keepsRecords) {
+            large.forEach((sequence, reference) -> keepData(waiting, sequence, reference));
+        }
+        enqueue(waiting, bytes, service);
+    }
+
+    /** The chunks were just stored, so they are usually in the cache, and are not copied. */
+    private void keepData(Waiting waiting, long sequence, LargeMessageReference large) {
+        try {
+            waiting.data.put(sequence, dataOf(large, parts.machine().messages()));
+        } catch (RuntimeException e) {
+            // Apply must neither wait for object storage nor fail. The later read waits, or reports the fault.
+            log.debug("the data of a large message is read later sequence={}", sequence, e);
+        }
+    }
+
+    private void enqueue(Waiting waiting, long bytes, JetStreamService service) {
+        String account = waiting.stored.account();
+        synchronized (backlogs) {
+            Backlog backlog = backlogs.computeIfAbsent(account, first -> new Backlog());
+            backlog.queuedNanos.add(System.nanoTime());
+            backlog.bytes += bytes;
+        }
+        threads.execute(account, () -> {
+            try {
+                publish(waiting, service);
+            } finally {
+                waiting.data.clear();
+                waiting.release();
+                dequeue(account, bytes);
+            }
         });
     }
 
-    private void publish(MessagesToRepublish stored, JetStreamService service) {
+    private void dequeue(String account, long bytes) {
+        synchronized (backlogs) {
+            backlogs.computeIfPresent(account, (same, backlog) -> {
+                backlog.queuedNanos.remove();
+                backlog.bytes -= bytes;
+                return backlog.queuedNanos.isEmpty() ? null : backlog;
+            });
+        }
+    }
+
+    private void publish(Waiting waiting, JetStreamService service) {
+        MessagesToRepublish stored = waiting.stored;
         RepublishSender republication = null;
         for (MessagesToRepublish.Message message : stored.messages()) {
             try {
@@ -115,7 +219,7 @@ final class Republisher implements AutoCloseable {
                 ByteString record = message.run().isEmpty()
                         ? readRecord(stored.streamId(), message.sequence())
                         : RunRecordCursor.first(message.run());
-                if (record.isEmpty() || !tryPublish(message, record, republication)) {
+                if (record.isEmpty() || !tryPublish(waiting, message, record, republication)) {
                     onDropped(stored, 1);
                 }
             } catch (RuntimeException e) {
@@ -156,7 +260,8 @@ final class Republisher implements AutoCloseable {
         return new WaitingReader(parts.machine().messages(), miss -> miss.await("", this));
     }
 
-    private boolean tryPublish(MessagesToRepublish.Message message, ByteString record, RepublishSender republication) {
+    private boolean tryPublish(
+            Waiting waiting, MessagesToRepublish.Message message, ByteString record, RepublishSender republication) {
         LargeMessageReference large = LargeMessageReference.tryParse(record);
         StreamRecordCursor.Fields fields = StreamRecordCursor.parse(large == null ? record : large.reply());
         StoredMessage head = StoredMessage.newBuilder()
@@ -165,22 +270,31 @@ final class Republisher implements AutoCloseable {
                 .setSubject(fields.subject())
                 .setHeaders(fields.headers())
                 .build();
-        return large == null
-                ? republication.tryPublish(
-                        head, message.previous(), fields.data().size(), fields::data)
-                : republication.tryPublish(head, message.previous(), large.dataBytes(), () -> dataOf(large));
+        if (large == null) {
+            return republication.tryPublish(
+                    head, message.previous(), fields.data().size(), fields::data, waiting::hold);
+        }
+        Supplier<@Nullable ByteString> data = () -> {
+            ByteString kept = waiting.data.remove(message.sequence());
+            boolean isCharged = !message.run().isEmpty();
+            if (kept == null && (isCharged || waiting.charge.tryResize(waiting.charge.bytes() + large.dataBytes()))) {
+                return dataOf(large, newReader());
+            }
+            return kept;
+        };
+        return republication.tryPublish(head, message.previous(), large.dataBytes(), data, waiting::hold);
     }
 
-    private @Nullable ByteString dataOf(LargeMessageReference large) {
+    private static @Nullable ByteString dataOf(LargeMessageReference large, MessageReader reader) {
         List<ByteString> chunks = new ArrayList<>();
-        return newReader().readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
+        return reader.readData(large, chunks::add) ? ByteString.copyFrom(chunks) : null;
     }
 
     private void onDropped(MessagesToRepublish stored, int count) {
         limitCounters.record(
                 Limit.REPUBLISH_MEMORY,
                 count,
-                "messages of stream {} in account {} are stored, but not republished: memory is short, or the stream deleted them first; raise the heap, or read them with a consumer",
+                "messages of stream {} in account {} are stored, but not republished: memory is short although their publishers are paused; look for slow subscribers, raise the heap, or read them with a consumer",
                 stored.config().getName(),
                 stored.account());
     }
