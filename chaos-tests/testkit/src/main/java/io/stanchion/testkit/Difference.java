@@ -216,11 +216,6 @@ public enum Difference {
             "Lets the subscriptions of an importer slow down the exporter.",
             "Does so for 4096 connections and 512 further subscriptions on each node. [Disconnects clients beyond that](accounts.md), and warns, if they hold up the exporter for a second.",
             "One account must not stall another."),
-    STREAM_SUBJECTS_TIMES_IMPORTS(
-            Area.ACCOUNTS,
-            "Lets the subjects of an account's streams overlap any number of its imports.",
-            "Allows [about 27 000 such pairs](memory.md#memory-for-subscriptions) with a heap of 1 GB, and refuses a stream beyond that. If new imports exceed it, streams miss their messages, and the node warns.",
-            "Each pair is a subscription on every node, so one account could exhaust the heap."),
     IMPORTED_ANSWER_PERMISSIONS(
             Area.ACCOUNTS,
             "Publishes the answer of an imported service on any reply subject.",
@@ -497,7 +492,7 @@ public enum Difference {
     DELIVERY_IN_DOUBT(
             Area.CONSUMERS,
             "Treats a delivery that was lost with a crashed leader like any other.",
-            "Does not count a delivery that may have been lost against `max_deliver`. With the ack policy `all`, repeats it before any newer message.",
+            "Does not count a delivery that may have been lost against `max_deliver`. With the ack policy `all`, repeats it before any newer message. That concerns the unacknowledged deliveries of the last 5 s to clients of the crashed node.",
             "Otherwise a message that no client has seen could be used up or acknowledged."),
     POSITION_OVER_GAPS(
             Area.CONSUMERS,
