@@ -440,6 +440,10 @@ public sealed class Stream permits ChannelBackedStream {
         return streams.counterWork(account);
     }
 
+    final WorkBudget subjectCountWork() {
+        return streams.subjectCountWork(account);
+    }
+
     final WorkBudget askingWork() {
         return streams.askingWork(account);
     }

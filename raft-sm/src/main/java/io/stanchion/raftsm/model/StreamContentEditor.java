@@ -163,7 +163,7 @@ final class StreamContentEditor {
         if (purged != null) {
             return Math.min(max, subject.messages - purged);
         }
-        WorkBudget counting = stream.askingWork();
+        WorkBudget counting = stream.subjectCountWork();
         counting.grant(COUNTING_WORK_MIN);
         long stored = content.purged.countStored(subject, max, counting);
         if (stored != WorkBudget.UNFINISHED && stored < max) {

@@ -73,6 +73,7 @@ public final class Streams {
 
     private final Map<String, WorkBudget> askingWork = new TreeMap<>();
     private final Map<String, WorkBudget> counterWork = new TreeMap<>();
+    private final Map<String, WorkBudget> subjectCountWork = new TreeMap<>();
     private long overheadBytes;
 
     private record Name(String account, String name) implements Comparable<Name> {
@@ -217,7 +218,7 @@ public final class Streams {
         return shareOf(account, work);
     }
 
-    /** How much the publishes of an account in the present entry may still match their subjects with filters, or count their messages. */
+    /** How much the publishes of an account in the present entry may still match their subjects with filters. */
     WorkBudget askingWork(String account) {
         return shareOf(account, askingWork);
     }
@@ -225,6 +226,11 @@ public final class Streams {
     /** How much the increments of an account in the present batch may still store as the sources of their counters. */
     WorkBudget counterWork(String account) {
         return shareOf(account, counterWork);
+    }
+
+    /** How much the publishes of an account in the present batch may still read to count the messages of a subject beside purged ones. */
+    WorkBudget subjectCountWork(String account) {
+        return shareOf(account, subjectCountWork);
     }
 
     private static WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
@@ -246,6 +252,7 @@ public final class Streams {
     void beginBatch() {
         askingWork.clear();
         counterWork.clear();
+        subjectCountWork.clear();
         work.clear();
     }
 

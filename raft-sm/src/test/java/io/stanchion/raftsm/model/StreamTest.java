@@ -330,6 +330,31 @@ class StreamTest {
     }
 
     @Test
+    void shouldAskToTryAgainWhileThePurgedAndTheStoredMessagesOfASubjectAreTooManyToCount() {
+        int limit = 2_500;
+        int purgedRuns = Zone.SEQUENCES;
+        StreamConfig.Builder config =
+                config().setDiscard(StreamConfig.Discard.NEW).setDiscardNewPerSubject(true);
+        apply(StreamCommands.create(config.setMaxMsgsPerSubject(1_000_000)));
+        for (int run = 0; run < purgedRuns + limit - 1; run++) {
+            String other = "s." + run; // so that the zones cannot count a single subject
+            apply(publish(2, i -> i == 0 ? "s.key" : other));
+        }
+        apply(StreamCommands.purge(PurgeProto.newBuilder().setSequence(2L * purgedRuns + 1)));
+        apply(update(config.setMaxMsgsPerSubject(limit)));
+
+        assertThat(errorOf(publish(1, i -> "s.key"))).isEqualTo("STORE_WORK_EXCEEDED");
+        assertThat(stream().askingWork().isLeft())
+                .as("work for interest retention and dead letters")
+                .isTrue();
+
+        apply(TICK);
+        tickUntilFinished();
+        assertThat(errorOf(publish(1, i -> "s.key"))).isEmpty();
+        assertThat(errorOf(publish(1, i -> "s.key"))).isEqualTo("MAX_MESSAGES_PER_SUBJECT_EXCEEDED");
+    }
+
+    @Test
     void shouldLeaveTheRestOfALoweredLimitToTicks() {
         apply(StreamCommands.create(config()));
         apply(publish(3 * MANY, i -> "s." + i % MANY));
