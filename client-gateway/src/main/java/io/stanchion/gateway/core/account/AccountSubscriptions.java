@@ -55,7 +55,7 @@ public final class AccountSubscriptions {
 
     private boolean isRenewing;
 
-    private final SharedImportSubscriptions shared = new SharedImportSubscriptions();
+    private final SharedImportSubscriptions shared;
 
     /** The routers of the accounts that have imported a service of this account, by name. */
     private final Map<String, Router> importers = new ConcurrentHashMap<>();
@@ -69,6 +69,7 @@ public final class AccountSubscriptions {
         this.router = router;
         this.memory = memory;
         this.owner = ClientMemoryQuota.Owner.of(account, "", 0);
+        this.shared = new SharedImportSubscriptions(account);
     }
 
     public Router router() {

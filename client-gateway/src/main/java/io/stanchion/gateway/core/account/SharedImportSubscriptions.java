@@ -17,16 +17,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the subjects of an account's streams that have no memory for a subscription of their own in each import. They share one subscription to
  * the whole import, and are matched afterwards. The price is that the exporter's links also send the messages that no stream takes. Thread-safe.
  */
 final class SharedImportSubscriptions {
+    private static final Logger log = LoggerFactory.getLogger(SharedImportSubscriptions.class);
+
+    private final String account;
+
     // Guarded by this
     private final Map<ImportedStream, SubscriptionHandle> byImport = new HashMap<>();
     private Set<ImportedStream> imports = Set.of();
     private int members;
+    private boolean hasLogged;
 
     /** Only for matching the subjects of the members. Null while there are none. */
     private @Nullable Router subjects;
@@ -39,8 +46,18 @@ final class SharedImportSubscriptions {
         }
     }
 
+    SharedImportSubscriptions(String account) {
+        this.account = account;
+    }
+
     /** @param streamFor gives the receiver for an import, or null if the subject has its own subscription there; called on the threads of publishers */
     synchronized SubscriptionHandle join(Subject pattern, Function<ImportedStream, @Nullable Subscriber> streamFor) {
+        if (!hasLogged) {
+            hasLogged = true;
+            log.info(
+                    "streams subscribe to whole imports for lack of memory; they miss nothing, but links of the exporters may send more messages account={}",
+                    account);
+        }
         subjects = subjects == null ? new Router() : subjects;
         members++;
         SubscriptionHandle member = subjects.subscribe(pattern, null, SubscriptionScope.STREAM, new Member(streamFor));
