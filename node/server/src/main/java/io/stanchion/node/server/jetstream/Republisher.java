@@ -294,7 +294,7 @@ final class Republisher implements AutoCloseable {
         limitCounters.record(
                 Limit.REPUBLISH_MEMORY,
                 count,
-                "messages of stream {} in account {} are stored, but not republished: memory is short although their publishers are paused; look for slow subscribers, raise the heap, or read them with a consumer",
+                "messages of stream {} in account {} are stored, but not republished: memory is short; look for slow subscribers, raise the heap, or read them with a consumer",
                 stored.config().getName(),
                 stored.account());
     }
