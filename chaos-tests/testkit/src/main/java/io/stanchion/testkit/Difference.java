@@ -734,7 +734,7 @@ public enum Difference {
     LEAF_STORED_SUBJECT(
             Area.LINKS,
             "Shows every receiver the stored subject of a JetStream delivery, also if the leaf link may not publish to that subject.",
-            "Shows it, unchecked, to the subscribers of the deliver subject or inbox, to mirrors and to sources. [Other wildcard subscribers, and streams](leaf-nodes.md#permissions) that listen on it or by a wildcard, see the deliver subject instead. Drops such a delivery, and warns, if it goes neither to an inbox nor to a literal subscription.",
+            "Shows it, unchecked, to the subscribers of the deliver subject or inbox, to mirrors and to sources. [Other wildcard subscribers, and streams](leaf-nodes.md#permissions) that listen on it or by a wildcard, see the deliver subject instead. So do all receivers of a delivery that goes neither to an inbox nor to a literal subscription.",
             "A link could forge a publish to a denied subject."),
     LEAF_AFTER_RELOAD(
             Area.LINKS,

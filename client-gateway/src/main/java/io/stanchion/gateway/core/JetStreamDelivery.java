@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -85,6 +86,23 @@ public final class JetStreamDelivery {
         return first < 0 || first == last
                 ? List.of(after(reply, last))
                 : List.of(after(reply, first), after(reply, last));
+    }
+
+    /**
+     * Changes a reply with {@link #shownSubjects} so that clients see the subject of the message. Acks still reach the consumer, unless the subject
+     * and the name of the stream or consumer both have an {@code @}: no such reply is safe for nats-server 2.9.
+     *
+     * @param from the length of a routing prefix before the ack subject
+     */
+    public static Subject showingOwnSubject(Subject reply, int from, Subject subject) {
+        String routed = new String(reply.array(), 0, reply.length(), StandardCharsets.ISO_8859_1);
+        String own = new String(subject.array(), 0, subject.length(), StandardCharsets.ISO_8859_1);
+        int at = separator(Subject.copyOf(reply.array(), from, reply.length() - from));
+        int first = routed.indexOf('@', from);
+        String changed = at < 0 || from + at == first || own.contains("@")
+                ? routed.substring(0, first)
+                : routed.substring(0, from + at + 1) + own;
+        return Subject.ofBytes(changed.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** The index of the {@code @} before the stored subject; -1 if there is none. */

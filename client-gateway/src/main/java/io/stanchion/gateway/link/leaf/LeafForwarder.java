@@ -179,8 +179,8 @@ final class LeafForwarder implements InterestFilter {
             return false;
         }
         Subject reply = frame.reply();
-        if (checkLength(frame.subject(), reply)
-                && (reply == null || checkReply(match.subject(), RoutedReplyPrefix.strip(reply)))) {
+        if (checkLength(frame.subject(), reply) && (reply == null || checkReply(RoutedReplyPrefix.strip(reply)))) {
+            reply = reply == null ? null : withPermittedSubject(match.subject(), reply);
             // Other servers would remember the prefix of a spoke, and divert what their clients publish to the reply
             // subject.
             Subject plainReply =
@@ -216,8 +216,7 @@ final class LeafForwarder implements InterestFilter {
         return isPermitted ? mapped : null;
     }
 
-    /** The reply of a JetStream delivery tells clients another subject. That must be permitted too, unless a consumer may deliver here. */
-    private boolean checkReply(Subject subject, Subject reply) {
+    private boolean checkReply(Subject reply) {
         if (RoutedReplyPrefix.isIn(reply)) {
             logDropped("Publish Violation by a reply with two prefixes", reply);
             return false;
@@ -226,16 +225,21 @@ final class LeafForwarder implements InterestFilter {
             logDropped("Publish Violation by a reply subject in the JetStream API", reply);
             return false;
         }
-        for (Subject shown : JetStreamDelivery.shownSubjects(reply)) {
+        return true;
+    }
+
+    /**
+     * The reply of a JetStream delivery tells clients another subject. That must be permitted too, unless a consumer may deliver here. Otherwise
+     * the reply is changed so that clients see the subject of the message, also behind further links.
+     */
+    private Subject withPermittedSubject(Subject subject, Subject reply) {
+        Subject plain = RoutedReplyPrefix.strip(reply);
+        for (Subject shown : JetStreamDelivery.shownSubjects(plain)) {
             if (!rules.permissions().publish().permits(shown) && !mayBeDeliverSubject(subject)) {
-                logDropped(
-                        "Publish Violation by a JetStream delivery that goes neither to an inbox nor to a literal subscription;"
-                                + " permit the subjects of the stream on this link",
-                        shown);
-                return false;
+                return JetStreamDelivery.showingOwnSubject(reply, reply.length() - plain.length(), subject);
             }
         }
-        return true;
+        return reply;
     }
 
     /** A pull names an inbox. A push consumer, a mirror and a source need a subscription without wildcards. */

@@ -239,27 +239,39 @@ class AcceptedLeafDialectTest {
         assertThat(received).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "replies.1, $JS.ACK.s.c.1.2.3.4.5@replies.new, $JS.ACK.s.c.1.2.3.4.5@replies.new",
+        "replies.1, $JS.ACK.s.c.1.2.3.4.5@admin, $JS.ACK.s.c.1.2.3.4.5",
+        "replies.1, _GR_.aaaaaa.bbbbbb.$JS.ACK.s.c.1.2.3.4.5@admin, $JS.ACK.s.c.1.2.3.4.5",
+        "replies.1, $JS.ACK.s.c.1.2.3.4.5@replies.a@admin, $JS.ACK.s.c.1.2.3.4.5",
+        "replies.1, $JS.ACK.s.me@home.1.2.3.4.5@admin, $JS.ACK.s.me@home.1.2.3.4.5@replies.1",
+        "replies.a@admin, $JS.ACK.s.me@home.1.2.3.4.5@admin, $JS.ACK.s.me",
+        "replies.1, $JS.ACK.a@admin, $JS.ACK.a"
+    })
+    void shouldPassADeliveryToAWildcardWithoutItsForbiddenStoredSubject(String subject, String reply, String passed)
+            throws Exception {
+        startHub(new Permissions(rules("replies.>"), SubjectRules.ALL, 0, 0));
+        ScriptedPeer other = link("other", "");
+        other.say("LS+ replies.*");
+        other.sync();
+
+        link().say("LMSG " + subject + " " + reply + " 0", "");
+
+        assertThat(other.readLine()).isEqualTo("LMSG " + subject + " " + passed + " 0");
+    }
+
     @Test
-    void shouldNotLetAJetStreamDeliveryShowAForbiddenSubject() throws Exception {
-        startHub(new Permissions(rules("orders.>, _INBOX.>"), SubjectRules.ALL, 0, 0));
+    void shouldNotLetTwoReplyPrefixesHideAStoredSubject() throws Exception {
+        startHub(new Permissions(rules("orders.>"), SubjectRules.ALL, 0, 0));
         List<String> received = hub.subscribe("orders.>");
         ScriptedPeer spoke = link();
-        String ack = "$JS.ACK.s.c.1.2.3.4.5@";
-        String prefix = "_GR_.aaaaaa.bbbbbb.";
 
-        for (String reply : List.of(
-                ack + "admin",
-                prefix + ack + "admin",
-                prefix + prefix + ack + "admin",
-                ack + "orders.a@admin",
-                "$JS.ACK.a@admin")) {
-            spoke.say("LMSG orders.forged " + reply + " 0", "");
-        }
-        spoke.say("LMSG orders.genuine " + ack + "orders.new 0", "");
+        spoke.say("LMSG orders.forged " + "_GR_.aaaaaa.bbbbbb.".repeat(2) + ACK + "@admin 0", "");
         spoke.sync();
 
-        assertThat(received).containsExactly("orders.genuine");
-        assertThat(hub.router().limitCounters().count(Limit.FORBIDDEN_SUBJECT)).isEqualTo(5);
+        assertThat(received).isEmpty();
+        assertThat(hub.router().limitCounters().count(Limit.FORBIDDEN_SUBJECT)).isOne();
     }
 
     @ParameterizedTest

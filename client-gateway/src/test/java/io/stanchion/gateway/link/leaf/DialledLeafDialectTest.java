@@ -102,7 +102,7 @@ class DialledLeafDialectTest {
 
         assertThat(hub.sync()).contains("LS+ >").doesNotContain("LS+ admin.stop");
         assertThat(connect).contains("'deny_pub':['admin.>']");
-        assertThat(received).containsExactly("prices");
+        assertThat(received).containsExactly("prices", "inbox");
         spoke.publish("till.open", "orders");
         assertThat(hub.readLine()).isEqualTo("LMSG orders 0");
     }
