@@ -121,6 +121,6 @@ public record AuthorizedRecipient(
 
     /** Whether a subscriber with this login may receive the message. */
     public boolean includes(Login subscriber) {
-        return !isPrivate() || subscriber.sharesInboxesWith(login);
+        return !isPrivate() || subscriber.sharesInboxesWith(login) || login.standsFor(subscriber);
     }
 }

@@ -14,10 +14,16 @@ public record Login(String user, boolean isRestricted) {
     public static final Login FOREIGN = new Login("", true);
 
     private static final String REMOTE_PREFIX = "(leaf remote ";
+    private static final String ANY_REMOTE = REMOTE_PREFIX + "*";
 
-    /** The subscribers behind one leaf remote with {@code deny_imports}. Such a link has no user. */
-    public static Login ofRemote(String id) {
-        return new Login(REMOTE_PREFIX + id + ")", false);
+    /**
+     * The subscribers behind one leaf remote. Such a link has no user.
+     *
+     * @param id has no space
+     * @param otherAccount the account that the other server names
+     */
+    public static Login ofRemote(String id, String otherAccount) {
+        return new Login(REMOTE_PREFIX + id + " " + otherAccount + ")", false);
     }
 
     /** Like the constructor, but allocates nothing for a client without a login. */
@@ -38,6 +44,26 @@ public record Login(String user, boolean isRestricted) {
     /** See {@link #ofRemote}. */
     public boolean isOfRemote() {
         return user.startsWith(REMOTE_PREFIX);
+    }
+
+    /** Only for a login {@link #ofRemote of a remote}, like the next method. */
+    public String remoteId() {
+        return user.substring(REMOTE_PREFIX.length(), remoteIdEnd());
+    }
+
+    /** Stands for all remotes whose other server names the same account. */
+    public Login ofAnyRemote() {
+        return new Login(ANY_REMOTE + user.substring(remoteIdEnd()), isRestricted);
+    }
+
+    private int remoteIdEnd() {
+        int space = user.indexOf(' ', REMOTE_PREFIX.length());
+        return space < 0 ? user.length() : space;
+    }
+
+    /** See {@link #ofAnyRemote}. */
+    boolean standsFor(Login other) {
+        return user.startsWith(ANY_REMOTE) && other.isOfRemote() && user.equals(other.ofAnyRemote().user);
     }
 
     public boolean isAuthenticated() {

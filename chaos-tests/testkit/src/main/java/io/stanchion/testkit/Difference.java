@@ -729,7 +729,7 @@ public enum Difference {
     DELIVERY_TO_DENIED_IMPORT(
             Area.LINKS,
             "Sends to all subscribers of a deliver subject or reply subject that a hub has named, also if it is in `deny_imports`.",
-            "Sends only over that remote, which it [recognizes by its addresses](jetstream.md#links).",
+            "Sends [only to that hub](jetstream.md#links), not to the clients and streams of this cluster.",
             "A hub must not publish to a denied subject through JetStream."),
     LEAF_STORED_SUBJECT(
             Area.LINKS,

@@ -16,7 +16,7 @@ public interface LinkAsSender extends PublishingClient {
     /** Whether another node may have taken over without the knowledge of this one. Services that the log does not fence must not answer then. */
     boolean mayBeReplaced();
 
-    /** The login of the subscribers behind the link. It differs from {@link #login} for {@link Login#ofRemote some remotes}. */
+    /** The login of the subscribers behind the link. It differs from {@link #login} for {@link Login#ofRemote a remote}. */
     Login subscriberLogin();
 
     /** Identifies the server behind the link. The value is the same on all nodes, and after a reconnect. */

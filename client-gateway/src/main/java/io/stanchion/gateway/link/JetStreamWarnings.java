@@ -70,15 +70,6 @@ public final class JetStreamWarnings {
                 link);
     }
 
-    /** Another node has a remote with {@code deny_imports} that this node lacks. */
-    public void onMissingRemote() {
-        if (context.jetStreamDomain() != null) {
-            warnings.write(
-                    "another node has a leaf remote with deny_imports that this node lacks, so JetStream here cannot deliver to that hub"
-                            + " on a denied subject; give all nodes the same remotes, with the same URLs");
-        }
-    }
-
     private boolean isSystem(Account account) {
         return account.equals(context.accounts().system());
     }

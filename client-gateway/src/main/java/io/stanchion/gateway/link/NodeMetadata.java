@@ -51,8 +51,8 @@ public final class NodeMetadata {
         DIALLED_SPOKE,
         /** The hubs that have dialled the node, in the accounts in which it serves them. */
         SERVED_HUB,
-        /** The IDs of the remotes with {@code deny_imports} whose spoke the node is. */
-        RESTRICTED_REMOTE,
+        /** The IDs of the node's remotes with {@code hub: true}. */
+        SPOKE_REMOTE,
         /** The other clusters that the node knows. */
         REMOTE_CLUSTER
     }

@@ -69,7 +69,7 @@ final class InboxResolver {
                 && exact.get(0).links().members(queueGroup).stream().anyMatch(each -> !each.receivesFor(recipient))) {
             warnings.write(
                     "a push consumer does not deliver to a subscriber behind a link, because it was created through another leaf remote,"
-                            + " with the deliver subject in deny_imports; if the URLs or deny_imports of that remote have changed,"
+                            + " with the deliver subject in deny_imports; if that hub now reaches this cluster through another remote or account,"
                             + " let a client of that hub change a setting of the consumer, such as its description subject={}",
                     subject);
         }

@@ -118,6 +118,10 @@ final class InterestTable {
         locked(() -> mesh.set(pattern, queueGroup, Login.ANONYMOUS, IngressOrigin.LOCAL, count.getAsInt()));
     }
 
+    void reportAllChanged() {
+        locked(() -> observers.forEach(observer -> observer.accept(ALL)));
+    }
+
     ListenerRegistration observe(Consumer<Subject> observer) {
         locked(() -> observers.add(observer));
         return () -> locked(() -> observers.remove(observer));

@@ -87,6 +87,9 @@ public final class Router implements MessageBus {
     private volatile boolean offersStreamingToLinks = true;
     private volatile @Nullable Subscriber streamFallback;
 
+    /** See {@link #setRemotes}. */
+    private volatile Set<String> remotes = Set.of();
+
     /** Null if the account has no mappings. */
     private volatile @Nullable MappingTable mappings;
 
@@ -559,7 +562,7 @@ public final class Router implements MessageBus {
      */
     @Override
     public @Nullable Object destination(Subject subject, @Nullable AuthorizedRecipient recipient) {
-        return InboxResolver.find(trie(), subject, recipient);
+        return InboxResolver.find(trie(), subject, recipient == null ? null : resolve(recipient));
     }
 
     /**
@@ -568,7 +571,24 @@ public final class Router implements MessageBus {
      */
     public @Nullable Object boundDestination(
             Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
-        return InboxResolver.findBound(trie(), subject, queueGroup, recipient);
+        return InboxResolver.findBound(trie(), subject, queueGroup, resolve(recipient));
+    }
+
+    /** Sets the IDs of the leaf remotes that exist. Observers are told, because a consumer may have another destination now. */
+    public void setRemotes(Set<String> ids) {
+        remotes = ids;
+        table.reportAllChanged();
+    }
+
+    /**
+     * A consumer remembers the remote that has named a subject in {@code deny_imports}. If that remote is gone, its addresses may have changed. So
+     * the other remotes take its place, but never a client or a stream.
+     */
+    public AuthorizedRecipient resolve(AuthorizedRecipient recipient) {
+        Login login = recipient.login();
+        return login.isOfRemote() && !remotes.contains(login.remoteId())
+                ? AuthorizedRecipient.ofJetStream(login.ofAnyRemote(), recipient.isPrivate())
+                : recipient;
     }
 
     /**
@@ -576,7 +596,7 @@ public final class Router implements MessageBus {
      * do not count: a plain subscription to {@code >}, or with any wildcard if there is also one to exactly this subject.
      */
     public List<String> nodesOf(Subject subject, @Nullable Subject queueGroup, AuthorizedRecipient recipient) {
-        return InboxResolver.nodesOf(trie(), subject, queueGroup, recipient);
+        return InboxResolver.nodesOf(trie(), subject, queueGroup, resolve(recipient));
     }
 
     /** As {@link #hasInterest}, without the subscriptions that have wildcards. */

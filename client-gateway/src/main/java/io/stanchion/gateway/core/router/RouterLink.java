@@ -303,7 +303,9 @@ public final class RouterLink implements AutoCloseable {
         /** Other servers know no recipients, so they would pass the message to any subscriber. */
         private boolean isForAnotherUser(Message message) {
             AuthorizedRecipient recipient = message.recipient();
-            return recipient != null && !recipient.isOfStreaming() && !recipient.includes(login);
+            return recipient != null
+                    && !recipient.isOfStreaming()
+                    && !router.resolve(recipient).includes(login);
         }
 
         @Override

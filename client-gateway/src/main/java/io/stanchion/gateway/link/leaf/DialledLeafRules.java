@@ -37,9 +37,7 @@ final class DialledLeafRules implements LeafRules {
             SubjectRules hubImports,
             SubjectRules hubExports) {
         // Nodes with different logins can reach different accounts at the same addresses.
-        this.subscriberLogin = remote.denyImports().isEmpty()
-                ? Login.ANONYMOUS
-                : Login.ofRemote(remote.id() + " " + LinkIdentity.printable(hubAccount));
+        this.subscriberLogin = Login.ofRemote(remote.id(), LinkIdentity.printable(hubAccount));
         List<Subject> denyImports = AccountHashes.expandLeaf(remote.denyImports(), account.name(), hubAccount);
         List<Subject> denyExports = AccountHashes.expandLeaf(remote.denyExports(), account.name(), hubAccount);
         this.permissions = new Permissions(
@@ -95,15 +93,15 @@ final class DialledLeafRules implements LeafRules {
     @Override
     public boolean sends(Message message) {
         Subject subject = RoutedReplyPrefix.strip(message.subject());
-        return exports.permits(subject) && (privacy.allows(message, subject) || isForDeniedImport(message, subject));
+        return exports.permits(subject) && (privacy.allows(message, subject) || isForThisRemote(message));
     }
 
-    /** As in nats-server, {@code deny_imports} does not limit what JetStream sends to the hub that has named the subject. */
-    private boolean isForDeniedImport(Message message, Subject subject) {
+    /** As in nats-server, {@code deny_imports} does not limit what is sent to the hub that has named the subject. The list may have changed since. */
+    private boolean isForThisRemote(Message message) {
         AuthorizedRecipient recipient = message.recipient();
         return recipient != null
-                && recipient.login().isSameUser(subscriberLogin)
-                && permissions.publish().denies(subject, null);
+                && recipient.login().isOfRemote()
+                && privacy.router().resolve(recipient).includes(subscriberLogin);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stanchion.gateway.link.leaf;
 
 import io.stanchion.gateway.core.ListenerRegistration;
 import io.stanchion.gateway.core.Nuid;
+import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkService;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
@@ -10,6 +11,7 @@ import io.stanchion.gateway.link.wire.LinkProtocol;
 import io.stanchion.gateway.security.tls.TlsLoader;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,13 @@ public final class LeafNodeService implements LinkService {
     private final @Nullable LeafPort port;
 
     private final ListenerRegistration remotesOfPeers;
+    private final ListenerRegistration accounts;
+
+    /** Guards the changes of {@link #remoteIds}. A thread of the mesh must not wait for the lock of this object, which a reload holds. */
+    private final Object idsLock = new Object();
+
+    private volatile List<String> ownIds = List.of();
+    private volatile Set<String> remoteIds = Set.of();
 
     // Guarded by this.
     private final Map<LeafRemoteConfig, HubConnector> hubs = new LinkedHashMap<>();
@@ -43,27 +52,37 @@ public final class LeafNodeService implements LinkService {
         this.port = config.listener().isOn()
                 ? new LeafPort(context, LeafPort.load(config, context.gateway().tlsLoader()), this::loopDetector)
                 : null;
+        this.remotesOfPeers = context.facts().listen(Topic.SPOKE_REMOTE, this::updateRemoteIds);
         shareRemotes();
-        this.remotesOfPeers = context.facts().listen(Topic.RESTRICTED_REMOTE, this::compareRemotes);
+        this.accounts = context.accounts().listen(this::tellRemoteIds);
     }
 
     private void shareRemotes() {
         context.facts()
                 .set(
-                        Topic.RESTRICTED_REMOTE,
+                        Topic.SPOKE_REMOTE,
                         config.remotes().stream()
-                                .filter(remote -> remote.role().isSpoke()
-                                        && !remote.denyImports().isEmpty())
+                                .filter(remote -> !remote.role().isSpoke())
                                 .map(LeafRemoteConfig::id)
                                 .toList());
-        compareRemotes();
+        ownIds = config.remotes().stream().map(LeafRemoteConfig::id).toList();
+        updateRemoteIds();
     }
 
-    private void compareRemotes() {
-        Set<String> own = context.facts().own().getOrDefault(Topic.RESTRICTED_REMOTE, Set.of());
-        if (!own.containsAll(context.facts().ofOthers(Topic.RESTRICTED_REMOTE))) {
-            context.jetStreamWarnings().onMissingRemote();
+    /** A node reaches a hub only through its own remote, whose addresses may differ from those of other nodes. It reaches a spoke through any node. */
+    private void updateRemoteIds() {
+        synchronized (idsLock) {
+            Set<String> ids = new HashSet<>(context.facts().ofOthers(Topic.SPOKE_REMOTE));
+            ids.addAll(ownIds);
+            if (!ids.equals(remoteIds)) {
+                remoteIds = Set.copyOf(ids);
+                context.accounts().listen(this::tellRemoteIds).close(); // also waits for an account that is being added
+            }
         }
+    }
+
+    private void tellRemoteIds(Account account) {
+        account.router().setRemotes(remoteIds);
     }
 
     private LoopDetector loopDetector(String account) {
@@ -97,13 +116,13 @@ public final class LeafNodeService implements LinkService {
             port.reconfigure(ofPort);
         }
         config = changed;
+        shareRemotes();
         for (LeafRemoteConfig remote : new ArrayList<>(hubs.keySet())) {
             if (!changed.remotes().contains(remote)) {
                 hubs.remove(remote).close();
             }
         }
         remotes.forEach(this::configure);
-        shareRemotes();
     }
 
     private void configure(HubConnector.Settings settings) {
@@ -142,6 +161,7 @@ public final class LeafNodeService implements LinkService {
     public synchronized void close() {
         isOpen = false;
         remotesOfPeers.close();
+        accounts.close();
         if (port != null) {
             port.close();
         }

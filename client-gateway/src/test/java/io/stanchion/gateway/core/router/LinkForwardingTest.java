@@ -127,7 +127,7 @@ class LinkForwardingTest {
     @Test
     void shouldWarnIfAPushConsumerBelongsToAnotherRemoteThanItsSubscriber() {
         var former = AuthorizedRecipient.ofJetStream(
-                new Login(Login.ofRemote("former").user(), true), true);
+                new Login(Login.ofRemote("former", "A").user(), true), true);
         try (AuditLines log = new AuditLines(InboxResolver.class)) {
             assertThat(router.boundDestination(INBOX, null, former)).isNull();
             assertThat(log.lines()).isEmpty();

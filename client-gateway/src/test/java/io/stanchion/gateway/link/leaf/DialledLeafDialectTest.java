@@ -3,33 +3,31 @@ package io.stanchion.gateway.link.leaf;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.config;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.remote;
 import static io.stanchion.gateway.link.leaf.LeafNetwork.subjects;
+import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import static io.stanchion.testkit.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.nats.client.Subscription;
 import io.netty.buffer.Unpooled;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.core.Subject;
-import io.stanchion.gateway.core.account.Accounts;
-import io.stanchion.gateway.link.ClusterName;
-import io.stanchion.gateway.link.JetStreamWarnings;
-import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.link.leaf.LeafConfig.Listener;
 import io.stanchion.gateway.link.status.LinkServiceStatus;
-import io.stanchion.gateway.net.GatewayConfig;
-import io.stanchion.gateway.net.NatsServer;
 import io.stanchion.gateway.security.Authenticator;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
-import io.stanchion.testkit.AuditLines;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,52 +122,55 @@ class DialledLeafDialectTest {
     @Test
     void shouldDeliverOnADeniedSubjectOnlyToTheHubThatHasNamedIt() throws Exception {
         LeafRemoteBuilder own = remote(port.getLocalPort()).denyImports(subjects("admin.>"));
-        LeafRemoteBuilder ofAnotherNode = remote(newPort().getLocalPort()).denyImports(subjects("admin.>"));
-        spoke = network.spoke(own);
+        LeafRemoteBuilder other = remote(newPort().getLocalPort()).denyImports(subjects("admin.>"));
+        spoke = network.node("spoke", Authenticator.OPEN, config(Listener.OFF, own.build(), other.build()));
+        spoke.facts().setPeer("b", Map.of(NodeMetadata.Topic.SPOKE_REMOTE, Set.of("dialled-by-b")));
         ScriptedPeer hub = accept(port, ",'remote_account':'A'");
         hub.say("LS+ >");
         hub.sync();
 
-        deliverForRemote(ofAnotherNode.build().id() + " A", "admin.other-hub");
-        deliverForRemote(own.build().id() + " B", "admin.other-account");
-        deliverForRemote(own.build().id() + " A", "admin.own");
+        deliver(ofRemote(other.build().id(), "A"), "admin.other-hub");
+        deliver(ofRemote("dialled-by-b", "A"), "admin.spoke-of-other-node");
+        deliver(ofRemote(own.build().id(), "B"), "admin.other-account");
+        deliver(ofRemote("gone", "B"), "admin.other-account");
+        deliver(ofRemote(own.build().id(), "A"), "admin.own");
 
         assertThat(hub.readLine()).isEqualTo("LMSG admin.own 0");
     }
 
-    @Test
-    void shouldWarnIfAnotherNodeHasOtherUrlsForARemoteWithDenyImports() throws Exception {
-        GatewayConfig gateway = GatewayConfig.builder()
-                .address(LeafNetwork.LOOPBACK, 0)
-                .threads(1)
-                .jetStream("edge")
-                .build();
-        NatsServer server = network.add(NatsServer.start(gateway, new Accounts(), () -> false, () -> true));
-        NodeMetadata own = nodeWithRemote(server, "hub:1");
-        try (AuditLines log = new AuditLines(JetStreamWarnings.class)) {
-            own.setPeer("b", nodeWithRemote(server, "nats://b:secret@hub:1").own());
-            assertThat(log.lines()).noneMatch(line -> line.contains("the same URLs"));
+    @ParameterizedTest
+    @CsvSource({"true, admin.>", "false, other", "false, ''", "true, ''"})
+    void shouldGoOnDeliveringOnADeniedSubjectAfterItsRemoteHasChanged(boolean hasMoved, String denied)
+            throws Exception {
+        LeafRemoteBuilder former = remote(port.getLocalPort()).denyImports(subjects("admin.>"));
+        AuthorizedRecipient consumer = ofRemote(former.build().id(), "A");
+        spoke = network.spoke(former);
+        accept(port, ",'remote_account':'A'").sync();
+        Subscription local = network.client(spoke.clientPort()).nats().subscribe("admin.*");
+        await().until(() -> spoke.hasInterest("admin.push"));
 
-            own.setPeer("c", nodeWithRemote(server, "hub:2").own());
+        ServerSocket present = hasMoved ? newPort() : port;
+        LeafRemoteBuilder changed =
+                remote(present.getLocalPort()).denyImports(denied.isEmpty() ? List.of() : subjects(denied));
+        spoke.reconfigure(config(Listener.OFF, changed.build()));
+        ScriptedPeer hub = accept(present, ",'remote_account':'A'");
+        hub.say("LS+ admin.push");
+        hub.sync();
+        deliver(consumer, "admin.push");
+        spoke.publish("admin.marker");
 
-            assertThat(log.lines()).anyMatch(line -> line.contains("the same URLs"));
-        }
+        assertThat(spoke.router().boundDestination(Subject.of("admin.push"), null, consumer))
+                .isNotNull();
+        assertThat(hub.readLine()).isEqualTo("LMSG admin.push 0");
+        assertThat(local.nextMessage(TIMEOUT).getSubject()).isEqualTo("admin.marker");
     }
 
-    /** The node does not dial. */
-    private NodeMetadata nodeWithRemote(NatsServer server, String url) throws IOException {
-        var context = new LinkContext(server, new NodeMetadata(), () -> new ClusterName("c", false), () -> "c");
-        network.add(new LeafNodeService(
-                context,
-                config(
-                        Listener.OFF,
-                        remote(url).denyImports(subjects("admin.>")).build())));
-        return context.facts();
+    private static AuthorizedRecipient ofRemote(String id, String hubAccount) {
+        return AuthorizedRecipient.ofJetStream(
+                new Login(Login.ofRemote(id, hubAccount).user(), true), true);
     }
 
-    private void deliverForRemote(String id, String subject) {
-        AuthorizedRecipient recipient =
-                AuthorizedRecipient.ofJetStream(new Login(Login.ofRemote(id).user(), true), true);
+    private void deliver(AuthorizedRecipient recipient, String subject) {
         spoke.router().publish(new Message(Subject.of(subject), null, 0, Unpooled.EMPTY_BUFFER, null, null, recipient));
     }
 

@@ -18,6 +18,7 @@ import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.Difference;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.LoopbackPorts;
 import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.Suite;
@@ -236,6 +237,26 @@ class LinkOptionsIT {
         assertThat(List.of(local.isEmpty(), foreign.isEmpty()))
                 .as("%s", Difference.DELIVERY_TO_DENIED_IMPORT)
                 .containsOnly(kind == Kind.OURS);
+    }
+
+    @Test
+    void shouldPushOnADeniedSubjectThroughNodesWithOtherAddressesForTheHub() throws Exception {
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
+        String settings = "jetstream { domain: edge }, leafnodes { remotes: [{ urls: %s, deny_imports: 'up.>' }] }";
+        TestCluster spoke = cluster(3, node -> settings.formatted(LinkKind.urls(List.of(port, port + 1 + node))));
+        assertStoredOnce(hub, connect(spoke.awaitLeader()));
+        var pushed = hub.subscribe("up.push");
+        request(
+                hub,
+                "$JS.edge.API.CONSUMER.CREATE.S.push",
+                "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"push\",\"deliver_subject\":\"up.push\"}}");
+        RawNatsClient.take(pushed, "a pushed message");
+
+        spoke.awaitLeader().stop();
+        request(connect(spoke.awaitLeader()), "s.later", "");
+
+        await().until(() ->
+                pushed.stream().anyMatch(message -> message.subject().equals("s.later")));
     }
 
     @ParameterizedTest
