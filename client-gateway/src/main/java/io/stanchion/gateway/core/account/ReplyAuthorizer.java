@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.account;
 
 import io.stanchion.gateway.core.InboxPrefix;
+import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
@@ -35,10 +36,14 @@ public final class ReplyAuthorizer {
         if (isPermitted && !needsFurtherPermissions(account, reply)) {
             return null;
         }
-        // A link to a hub has deny lists, but no user of its own. Nobody receives a reply to a denied subject, except
-        // in an inbox.
-        boolean isReceived = login.isRestricted() || isPermitted || reply.startsWith(INBOXES);
-        return AuthorizedRecipient.ofJetStream(isReceived ? login : Login.FOREIGN, true);
+        if (login.isRestricted() || isPermitted || reply.startsWith(INBOXES)) {
+            return AuthorizedRecipient.ofJetStream(login, true);
+        }
+        // A link to a hub has deny lists, but no user of its own.
+        // Outside the inboxes, a reply to a denied subject only goes back to that hub.
+        String remote =
+                requester instanceof LinkAsSender link ? link.subscriberLogin().user() : "";
+        return AuthorizedRecipient.ofJetStream(new Login(remote, true), true);
     }
 
     /** The {@link Permissions} of a client of another node are unknown here. */

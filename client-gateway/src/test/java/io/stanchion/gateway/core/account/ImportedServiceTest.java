@@ -266,7 +266,7 @@ class ImportedServiceTest {
 
     @ParameterizedTest
     @CsvSource({"_INBOX.1, true", "$JS.ACK.S.C, true", "orders, false"})
-    void shouldAnswerAHubOnADeniedSubjectOnlyInAnInbox(String reply, boolean isReceived) {
+    void shouldShowClientsTheAnswerToAHubOnADeniedSubjectOnlyInAnInbox(String reply, boolean isReceived) {
         PublishingClient hub = new StubSender("", RESTRICTED.permissions(), 0, Login.ANONYMOUS);
 
         AuthorizedRecipient recipient = ReplyAuthorizer.exclusiveRecipient(shop, hub, Subject.of(reply));

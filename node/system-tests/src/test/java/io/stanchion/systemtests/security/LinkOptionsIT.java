@@ -239,6 +239,27 @@ class LinkOptionsIT {
                 .containsOnly(kind == Kind.OURS);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldAnswerAHubForAnImportedServiceOnASubjectThatItDoesNotImport(Kind kind) throws Exception {
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
+        String accounts = """
+                accounts {
+                  EDGE { users: [{ user: edge, password: pw }], imports: [{ service: { account: SHOP, subject: price } }] }
+                  SHOP { users: [{ user: shop, password: pw }], exports: [{ service: price }] }
+                }
+                no_auth_user: shop
+                """;
+        start(kind, accounts + remote(port, "account: EDGE, deny_imports: 'up.>'"))
+                .answer("price");
+        var answers = hub.subscribe("up.answer");
+
+        await().until(() -> {
+            hub.publishText("price", "up.answer", "");
+            return answers.stream().anyMatch(answer -> answer.headerBytes() == 0);
+        });
+    }
+
     @Test
     void shouldPushOnADeniedSubjectThroughNodesWithOtherAddressesForTheHub() throws Exception {
         RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
