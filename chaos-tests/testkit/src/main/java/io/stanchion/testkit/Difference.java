@@ -713,8 +713,8 @@ public enum Difference {
             "A second link would duplicate messages, and the messages of such a hub would reach no stream."),
     GATEWAY_INTEREST_AT_HUB(
             Area.LINKS,
-            "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Each server passes on what it receives, also in a cycle.",
-            "[Keeps the hub up to date](leaf-nodes.md#a-spoke-with-gateways), and passes each message on once. While another cluster also reaches that hub, passes nothing between the hub and the gateways, and warns.",
+            "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Returns their replies only if the spoke subscribes to the reply subject too. Each server passes on what it receives, also in a cycle.",
+            "[Keeps the hub up to date](leaf-nodes.md#a-spoke-with-gateways), and passes each message on once. Also returns any reply that is sent within two seconds. While another cluster also reaches that hub, passes nothing between the hub and the gateways, and warns.",
             "Delivery must not depend on the order of connections, and messages must not repeat or circulate."),
     LINK_COMPRESSION(
             Area.LINKS,
