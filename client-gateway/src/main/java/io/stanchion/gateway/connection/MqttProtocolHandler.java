@@ -265,7 +265,7 @@ final class MqttProtocolHandler implements MqttParser.Sink {
     private void checkGranted() {
         if (claim == null || !claim.isGranted()) {
             client.close(
-                    "the session was not opened within mqtt.js_api_timeout; the cluster has no leader, or is overloaded",
+                    "the session was not opened within mqtt.js_api_timeout; the cluster has no leader or is overloaded, or the link to js_domain is slow",
                     CloseReason.SESSION_UNAVAILABLE);
         }
     }

@@ -218,7 +218,7 @@ final class ConsumerReader {
                 stored.subject().array(), stored.headers().toByteString(), ByteString.EMPTY);
         ApplicationMessage message =
                 ApplicationMessage.of(head.subject(), ApplicationMessage.payloadOf(stored), head.qos(), false);
-        int bytes = message.heapBytes() + ack.heapBytes();
+        int bytes = (context.store.isRemote() ? windowBytes(message) : message.heapBytes()) + ack.heapBytes();
         if (context.tryBuffer(bytes)) {
             Runnable release = message.largePayload() == null ? () -> {} : context.hold(message.keep());
             context.execute(() -> {

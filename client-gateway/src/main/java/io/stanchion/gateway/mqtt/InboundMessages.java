@@ -56,7 +56,7 @@ public final class InboundMessages {
      * @param messageBytes counts if the message waits here, as with QoS 2, and not in the log. 0 for a large message, which has its own memory
      */
     public boolean tryAdmit(int qos, int messageBytes) {
-        int bytes = ANSWER_BYTES + (qos == 2 || context.store.needsFlowControl() ? messageBytes : 0);
+        int bytes = ANSWER_BYTES + (qos == 2 || context.store.isRemote() ? messageBytes : 0);
         if (waitingBytes >= WAITING_BYTES_MAX) {
             context.record(
                     Limit.MQTT_BUFFER, "an MQTT client is paused until its messages are stored account={} user={}");

@@ -128,7 +128,7 @@ final class LocalStore extends MqttStore {
     }
 
     @Override
-    boolean needsFlowControl() {
+    boolean isRemote() {
         return false;
     }
 

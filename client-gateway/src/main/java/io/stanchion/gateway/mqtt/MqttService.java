@@ -98,12 +98,7 @@ public final class MqttService {
         }
         StoreClient tunnel = storeClients.computeIfAbsent(
                 new AccountDomain(account.name(), domain),
-                first -> StoreClient.start(
-                        account.name(),
-                        domain,
-                        account.router(),
-                        this::scheduleUnlessStopped,
-                        () -> newCharge(account.name(), MqttLinkSubjects.SENDER)));
+                first -> StoreClient.start(account.name(), domain, account.router(), this::scheduleUnlessStopped));
         return new RemoteStore(account.name(), account.router(), tunnel, client);
     }
 
@@ -131,7 +126,7 @@ public final class MqttService {
         }
     }
 
-    /** For a tunnel, in the memory for subscriptions and links. */
+    /** For the tunnel of a link, in the memory for subscriptions and links. */
     MemoryCharge newCharge(String account, PublishingClient user) {
         return new MemoryCharge(
                 accounts.subscriptionMemory(), ClientMemoryQuota.Owner.of(account, user.user(), user.source()));

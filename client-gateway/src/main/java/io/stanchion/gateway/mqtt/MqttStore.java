@@ -69,6 +69,9 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
      */
     abstract CompletableFuture<?> prepare(int replicas);
 
+    /** If so, neither the log nor the leader limits the memory of the messages in transit, so the session must. */
+    abstract boolean isRemote();
+
     abstract RoutedCopies copies();
 
     /** For messages that wait in a session. */
@@ -85,9 +88,6 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
 
     /** An empty message replaces the retained one in the order of the publishes, and is then deleted. */
     abstract CompletableFuture<Long> retain(ApplicationMessage message);
-
-    /** Whether the caller must limit the messages that wait to be stored. Otherwise the log does. */
-    abstract boolean needsFlowControl();
 
     /** The next messages that match a pattern; none at the end. */
     final CompletableFuture<MessageBatch> readPage(String stream, String pattern, PageCursor cursor) {
@@ -158,6 +158,13 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
     /** Replaces the record and stores the messages, or does neither. The result is the sequence of the new record. */
     abstract CompletableFuture<Long> writeSession(
             String key, Replaced former, SessionRecord record, List<ApplicationMessage> messages);
+
+    /** The first write of a connection. It publishes the will that the former holder has left in the record. */
+    CompletableFuture<Long> takeOver(StoredSession found, Replaced former, SessionRecord record) {
+        return writeSession(found.key(), former, record, List.of())
+                .thenCompose(
+                        sequence -> publishWill(found.key(), found.record()).thenApply(done -> sequence));
+    }
 
     /** The result says whether this call has deleted the record. */
     abstract CompletableFuture<Boolean> deleteSession(long sequence);
@@ -236,13 +243,14 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
     /**
      * Follows a release that has failed. A successor that has ended the session has deleted its consumers, but a slow command may have created one
      * afterwards. Without a successor, the stored record may still have a discarded will. Removing only that will needs no room in a full store.
+     * A will that is due waits for the {@link SessionReaper} while the store is full, but not after a broken tunnel.
      */
-    final CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
+    CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
         return readSession(key).thenCompose(found -> {
             SessionRecord stored = found.record();
             if (!stored.getId().equals(last.getId())) {
                 return deleteConsumers(last);
-            } else if (last.hasWill()
+            } else if ((last.hasWill() && !isRemote())
                     || !stored.hasWill()
                     || !stored.getConnection().equals(last.getConnection())) {
                 return completedFuture(null);
@@ -250,7 +258,7 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
             // The record stays held, which tells a successor that it lacks the latest packet IDs.
             Replaced former = new Replaced(found.sequence(), stored.getSerializedSize(), true);
             return writeSession(key, former, stored.toBuilder().clearWill().build(), List.of())
-                    .thenAccept(sequence -> {});
+                    .thenCompose(sequence -> publishWill(key, last));
         });
     }
 

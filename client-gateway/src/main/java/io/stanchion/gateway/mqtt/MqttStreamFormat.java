@@ -20,7 +20,7 @@ public final class MqttStreamFormat {
     /** For the QoS 2 messages that are not stored together with their packet ID: large ones, and copies. */
     private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
-    private static final Pattern CLIENT_ID = Pattern.compile("[^\\s.*>]{1,256}");
+    static final Pattern CLIENT_ID = Pattern.compile("[^\\s.*>]{1,256}");
 
     private MqttStreamFormat() {}
 

@@ -82,7 +82,7 @@ final class RemoteStore extends MqttStore {
     }
 
     @Override
-    boolean needsFlowControl() {
+    boolean isRemote() {
         return true;
     }
 
@@ -96,13 +96,33 @@ final class RemoteStore extends MqttStore {
     @Override
     CompletableFuture<Long> writeSession(
             String key, Replaced former, SessionRecord record, List<ApplicationMessage> messages) {
-        SessionWrite.Builder write = SessionWrite.newBuilder()
+        SessionWrite.Builder write = newWrite(key, former, record);
+        messages.forEach(message -> write.addMessages(message.toProto()));
+        return call(write);
+    }
+
+    /** This node publishes only the wills of its own clients. One from the domain could have any subject and any user. */
+    @Override
+    CompletableFuture<Long> takeOver(StoredSession found, Replaced former, SessionRecord record) {
+        return call(newWrite(found.key(), former, record).setTakesOver(true));
+    }
+
+    private static SessionWrite.Builder newWrite(String key, Replaced former, SessionRecord record) {
+        return SessionWrite.newBuilder()
                 .setKey(key)
                 .setSequence(former.sequence())
                 .setMayUseReserve(former.mayUseReserve())
                 .setRecord(record);
-        messages.forEach(message -> write.addMessages(message.toProto()));
+    }
+
+    private CompletableFuture<Long> call(SessionWrite.Builder write) {
         return call(StoreRequest.newBuilder().setWriteSession(write)).thenApply(StoreResponse::getNumber);
+    }
+
+    /** Otherwise a short outage of the link would publish a will after a DISCONNECT, or delay one that is due. */
+    @Override
+    CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
+        return domain.awaitContact().thenCompose(done -> super.cleanUp(key, last));
     }
 
     @Override

@@ -136,7 +136,7 @@ final class RoutedCopies {
         }
         return (origin.equals(MqttLinkSubjects.IMPORTED) || !sender.login().equals(Login.FOREIGN))
                 && MqttLinkSubjects.hasCopy(headers, message.subject())
-                && !marks.endsWith(clusterMark);
+                && !(isStoredHere && marks.endsWith(clusterMark));
     }
 
     private String placeMark(Subject subject) {

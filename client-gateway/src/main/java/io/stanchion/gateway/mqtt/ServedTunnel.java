@@ -1,13 +1,14 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.mqtt.Tunnel.Priority;
 import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.StreamAccess;
 import io.stanchion.limit.Limit;
@@ -16,6 +17,7 @@ import io.stanchion.proto.mqtt.RelayedMessage;
 import io.stanchion.proto.mqtt.StoreRequest;
 import io.stanchion.proto.mqtt.StoreResponse;
 import io.stanchion.proto.mqtt.TunnelFrame;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,17 +30,20 @@ import java.util.function.Consumer;
  * {@link SessionReaper} and other connections see these sessions as those of this node. Owned by the thread of the tunnel, unless a method says otherwise.
  */
 final class ServedTunnel implements Tunnel.Endpoint {
-    /** Further requests wait in the window. While the log is saturated, the limit is that for all requests of links. */
+    /** Further requests wait in the window. While the log is saturated, {@link LinkRequestAdmission#BYTES_MAX} applies to the whole link. */
     private static final int OPEN_BYTES_MAX = 4 << 20;
 
     /** What a read counts as, because its response may be large. */
     private static final int READ_BYTES = 64 << 10;
 
-    /** With more unsent bytes, requests and the leader wait. */
+    /** With more unsent deliveries, the leader waits. */
     private static final int WRITABLE_BYTES_MAX = 1 << 20;
 
     /** The leader does not see the queue of a follower. So further deliveries are dropped, and their sessions ask again with a smaller window. */
     private static final int UNSENT_BYTES_MAX = 8 << 20;
+
+    static final String NO_MEMORY =
+            "the user of the link has used up its share of the memory; raise STANCHION_HEAP there";
 
     private static final int TUNNEL_BYTES = 2 << 10;
     private static final int LISTENER_BYTES = 1 << 10;
@@ -52,6 +57,10 @@ final class ServedTunnel implements Tunnel.Endpoint {
     private final StoreRequestHandler handler;
     private final Tunnel tunnel;
     private final Consumer<ServedTunnel> onClosed;
+
+    /** Guarded by itself. */
+    private final MemoryCharge memory;
+
     private final Map<Long, SubscriptionHandle> listeners = new HashMap<>();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -70,14 +79,14 @@ final class ServedTunnel implements Tunnel.Endpoint {
         this.linkEpoch = link.epoch();
         this.store = new LocalStore(service, streams, link);
         this.handler = new StoreRequestHandler(service, streams, store, link);
-        this.tunnel = new Tunnel(
-                router, service::scheduleUnlessStopped, peer, service.newCharge(streams.account(), link), this);
+        this.tunnel = new Tunnel(router, service::scheduleUnlessStopped, peer, this);
+        this.memory = service.newCharge(streams.account(), link);
         this.onClosed = onClosed;
     }
 
     /** Returns false if there is no memory. Any thread. */
     boolean tryStart() {
-        boolean hasMemory = tunnel.tryReserve(TUNNEL_BYTES);
+        boolean hasMemory = tryReserve(TUNNEL_BYTES);
         if (hasMemory) {
             tunnel.start();
         }
@@ -107,32 +116,61 @@ final class ServedTunnel implements Tunnel.Endpoint {
     }
 
     @Override
-    public boolean isReady() {
-        return unsentBytes.get() < WRITABLE_BYTES_MAX
-                && openBytes < (streams.log().isSaturated() ? LinkRequestAdmission.BYTES_MAX : OPEN_BYTES_MAX);
+    public boolean tryReserve(long bytes) {
+        synchronized (memory) {
+            return memory.tryResize(memory.bytes() + bytes);
+        }
     }
 
     @Override
-    public void onPacket(ByteString packet, Runnable release) throws InvalidProtocolBufferException {
-        StoreRequest request = StoreRequest.parseFrom(packet);
+    public void release(long bytes) {
+        synchronized (memory) {
+            memory.tryResize(memory.bytes() - bytes);
+        }
+    }
+
+    /** Only the end of an open request resumes the tunnel at once. So one request always passes. */
+    @Override
+    public boolean isReady() {
+        return openBytes == 0
+                || (openBytes < OPEN_BYTES_MAX
+                        && (!streams.log().isSaturated() || link.addPendingBytes(0) < LinkRequestAdmission.BYTES_MAX));
+    }
+
+    /** A request is open until its response is sent. */
+    @Override
+    public void onPacket(ByteString packet, Runnable release) throws IOException {
+        StoreRequest.Builder parsed = StoreRequest.newBuilder();
+        PacketParser.parse(packet, parsed);
+        StoreRequest request = parsed.build();
+        if (!tryReserve(LinkRequestAdmission.REQUEST_BYTES)) {
+            release.run();
+            tunnel.close(NO_MEMORY);
+            return;
+        }
         long id = request.getId();
-        int bytes = packet.size()
-                + (request.hasReadSessions() || request.hasReadRetained()
-                        ? READ_BYTES
-                        : LinkRequestAdmission.REQUEST_BYTES);
+        int pendingBytes = packet.size() + LinkRequestAdmission.REQUEST_BYTES;
+        int bytes = pendingBytes + (request.hasReadSessions() || request.hasReadRetained() ? READ_BYTES : 0);
+        // A reader takes the deliveries that follow the response to a reset for new ones.
+        Priority priority = request.hasResetConsumer() || request.hasReadRetained() ? Priority.BULK : Priority.URGENT;
+        Runnable onEnded = () -> router.executeLater(() -> {
+            openBytes -= bytes;
+            tunnel.resume();
+        });
         openBytes += bytes;
+        link.addPendingBytes(pendingBytes);
         var unused = carryOut(request)
                 .exceptionally(failure -> StoreResponse.newBuilder()
                         .setFailure(SessionException.of(failure).toProto()))
                 .thenAccept(response -> {
-                    if (id != 0 && !trySend(response.setId(id))) {
-                        close("the user of the link has used up its share of the memory");
-                    }
+                    link.addPendingBytes(-pendingBytes);
+                    release(LinkRequestAdmission.REQUEST_BYTES);
                     release.run();
-                    router.executeLater(() -> {
-                        openBytes -= bytes;
-                        tunnel.resume();
-                    });
+                    if (id == 0) {
+                        onEnded.run();
+                    } else if (!trySend(response.setId(id).build(), priority, onEnded)) {
+                        close(NO_MEMORY);
+                    }
                 });
     }
 
@@ -159,13 +197,13 @@ final class ServedTunnel implements Tunnel.Endpoint {
                         && !listeners.containsKey(id),
                 "subscription");
         int bytes = LISTENER_BYTES + 4 * listen.getSerializedSize();
-        if (!tunnel.tryReserve(bytes)) {
+        if (!tryReserve(bytes)) {
             throw SessionException.outOfMemory();
         }
         SubscriptionHandle interest = store.listen(subject, new PrivateSubscriber(listen.getUser(), new Relay(id)));
         listeners.put(id, () -> {
             interest.close();
-            tunnel.release(bytes);
+            release(bytes);
         });
     }
 
@@ -177,24 +215,19 @@ final class ServedTunnel implements Tunnel.Endpoint {
     }
 
     /** Any thread. Returns false if there is no memory. */
-    private boolean trySend(StoreResponse.Builder response) {
-        StoreResponse built = response.build();
-        long bytes = (long) Tunnel.OVERHEAD_BYTES + built.getSerializedSize();
-        if (!tunnel.tryReserve(bytes)) {
+    private boolean trySend(StoreResponse response, Priority priority, Runnable onSent) {
+        long bytes = (long) Tunnel.OVERHEAD_BYTES + response.getSerializedSize();
+        if (!tryReserve(bytes)) {
             return false;
         }
-        ByteString packet = built.toByteString();
+        ByteString packet = response.toByteString();
         unsentBytes.addAndGet(bytes);
-        router.executeLater(() -> tunnel.send(packet, () -> onSent(bytes)));
+        router.executeLater(() -> tunnel.send(packet, priority, () -> {
+            release(bytes);
+            unsentBytes.addAndGet(-bytes);
+            onSent.run();
+        }));
         return true;
-    }
-
-    private void onSent(long bytes) {
-        tunnel.release(bytes);
-        long left = unsentBytes.addAndGet(-bytes);
-        if (left < WRITABLE_BYTES_MAX && left + bytes >= WRITABLE_BYTES_MAX) {
-            router.executeLater(tunnel::resume);
-        }
     }
 
     /** The subscription of the other node to its inbox may still be on its way. */
@@ -205,7 +238,7 @@ final class ServedTunnel implements Tunnel.Endpoint {
     public void onClosed(String reason) {
         listeners.values().forEach(SubscriptionHandle::close);
         listeners.clear();
-        var unused = store.drain().thenRun(() -> tunnel.release(TUNNEL_BYTES));
+        var unused = store.drain().thenRun(() -> release(TUNNEL_BYTES));
         onClosed.accept(this);
     }
 
@@ -226,17 +259,21 @@ final class ServedTunnel implements Tunnel.Endpoint {
                     .setHeaderBytes(message.headerBytes())
                     .setContent(Tunnel.wrap(message.content()));
             if (unsentBytes.get() < UNSENT_BYTES_MAX
-                    && trySend(StoreResponse.newBuilder().setId(id).setMessage(relayed))) {
+                    && tryRelay(StoreResponse.newBuilder().setMessage(relayed))) {
                 isDropping = false;
             } else {
                 onLoss(message.content().readableBytes());
             }
         }
 
+        private boolean tryRelay(StoreResponse.Builder response) {
+            return trySend(response.setId(id).build(), Priority.BULK, () -> {});
+        }
+
         @Override
         public void onLoss(int bytes) {
             if (!isDropping) {
-                isDropping = trySend(StoreResponse.newBuilder().setId(id).setDroppedBytes(bytes));
+                isDropping = tryRelay(StoreResponse.newBuilder().setDroppedBytes(bytes));
                 router.limitCounters()
                         .record(
                                 Limit.MQTT_BUFFER,

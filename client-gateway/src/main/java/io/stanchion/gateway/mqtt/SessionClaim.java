@@ -15,7 +15,6 @@ import io.stanchion.proto.GoQuote;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.mqtt.SessionRecord;
 import io.stanchion.proto.mqtt.WillRecord;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -187,7 +186,7 @@ public final class SessionClaim {
     private void take(StoredSession found) {
         if (!found.exists()
                 && !request.isClean
-                && context.store instanceof LocalStore
+                && !context.store.isRemote()
                 && context.store.router().isAnnouncedByLink(ALL_COPIES)) {
             notices.write(
                     "an MQTT client starts a new session; if it has one in a linked cluster, its subscriptions and its backlog stay there account={} client={}",
@@ -213,16 +212,14 @@ public final class SessionClaim {
         boolean mayUseReserve = found.exists() && record.getWill().getSerializedSize() <= RESERVE_WILL_BYTES_MAX;
         var former = new MqttStore.Replaced(found.sequence(), found.record().getSerializedSize(), mayUseReserve);
         opening = (isResumed ? OrderedActions.NOW : context.store.deleteConsumers(found.record()))
-                .thenCompose(done -> context.store.writeSession(found.key(), former, record, List.of()))
+                .thenCompose(done -> context.store.takeOver(found, former, record))
                 .whenCompleteAsync(
                         (sequence, failure) -> {
                             if (failure == null) {
                                 MqttSession taken =
                                         new MqttSession(context, new StoredSession(found.key(), sequence, record));
                                 session = taken;
-                                context.after(
-                                        context.store.publishWill(found.key(), found.record()),
-                                        done -> resume(taken, Packets.accepted(isResumed)));
+                                context.execute(() -> resume(taken, Packets.accepted(isResumed)));
                             } else if (SessionException.of(failure).kind() == SessionException.Kind.REPLACED) {
                                 context.shrink(bytes);
                                 context.execute(this::read);

@@ -1,7 +1,6 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.stanchion.gateway.core.Message;
@@ -12,8 +11,8 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.mqtt.Tunnel.Priority;
 import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.mqtt.Listen;
@@ -21,13 +20,13 @@ import io.stanchion.proto.mqtt.RelayedMessage;
 import io.stanchion.proto.mqtt.StoreRequest;
 import io.stanchion.proto.mqtt.StoreResponse;
 import io.stanchion.proto.mqtt.TunnelFrame;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,11 +41,18 @@ final class StoreClient implements Subscriber {
     private static final Logger log = LoggerFactory.getLogger(StoreClient.class);
     private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
 
+    /** What has arrived of the next packet, which may have a message of 64 MB, and one window behind it. */
+    private static final long INBOUND_BYTES_MAX = 72 << 20;
+
+    /** By then, the domain has released the sessions of this node by itself. */
+    private static final long CONTACT_MILLIS_MAX = 30_000;
+
+    private static final String NO_LINK = "no link leads to it";
+
     private final String account;
     private final String domain;
     private final Router router;
     private final Timers timers;
-    private final Supplier<MemoryCharge> charges;
     private final String inbox = Nuid.next();
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLong unansweredBytes = new AtomicLong();
@@ -55,21 +61,22 @@ final class StoreClient implements Subscriber {
     private volatile @Nullable OpenTunnel current;
     private boolean isReopenScheduled;
 
+    /** Complete while the present tunnel has had an answer. */
+    private volatile CompletableFuture<Boolean> contact = new CompletableFuture<>();
+
     private record Listener(Subject subject, PrivateSubscriber subscriber) {}
 
     /** @param domain empty for a JetStream without a domain */
-    private StoreClient(String account, String domain, Router router, Timers timers, Supplier<MemoryCharge> charges) {
+    private StoreClient(String account, String domain, Router router, Timers timers) {
         this.account = account;
         this.domain = domain;
         this.router = router;
         this.timers = timers;
-        this.charges = charges;
     }
 
     /** It lasts as long as the node. */
-    static StoreClient start(
-            String account, String domain, Router router, Timers timers, Supplier<MemoryCharge> charges) {
-        StoreClient client = new StoreClient(account, domain, router, timers, charges);
+    static StoreClient start(String account, String domain, Router router, Timers timers) {
+        StoreClient client = new StoreClient(account, domain, router, timers);
         var unused = router.subscribe(
                 Subject.of(MqttLinkSubjects.TUNNEL_INBOX + client.inbox), null, SubscriptionScope.CLUSTER, client);
         return client;
@@ -79,28 +86,54 @@ final class StoreClient implements Subscriber {
         return unansweredBytes.get();
     }
 
+    /** Completes when a tunnel works, or when waiting has no use any more. A tunnel is opened only while there are listeners. */
+    CompletableFuture<?> awaitContact() {
+        CompletableFuture<Boolean> result = contact.copy();
+        if (!result.isDone()) {
+            timers.schedule(CONTACT_MILLIS_MAX, () -> result.complete(false));
+        }
+        return result;
+    }
+
     /**
-     * The requests of one thread are carried out in order. The caller limits how many wait.
+     * The requests of one thread and one priority are carried out in order. The caller limits how many wait.
      *
      * @param isWanted asked when it is the turn of the request, and after the failures of all earlier tunnels
      * @return fails with a {@link SessionException}
      */
     CompletableFuture<StoreResponse> call(StoreRequest.Builder request, BooleanSupplier isWanted) {
         long id = lastId.incrementAndGet();
+        Priority priority = priorityOf(request);
         ByteString packet = request.setId(id).build().toByteString();
         CompletableFuture<StoreResponse> response = new CompletableFuture<>();
         unansweredBytes.addAndGet(packet.size());
         int bytes = packet.size();
         var unused = response.whenComplete((result, failure) -> unansweredBytes.addAndGet(-bytes));
         router.executeLater(() -> {
-            if (isWanted.getAsBoolean()) {
-                unanswered.put(id, response);
-                send(packet);
-            } else {
+            if (!isWanted.getAsBoolean()) {
                 response.completeExceptionally(unavailable("an earlier message was not stored"));
+            } else if (isCutOff()) {
+                response.completeExceptionally(unavailable(NO_LINK));
+            } else {
+                unanswered.put(id, response);
+                send(packet, priority);
             }
         });
         return response;
+    }
+
+    /** The steps of a CONNECT must not wait behind the messages of other clients. They depend on no bulk request of their own connection. */
+    private static Priority priorityOf(StoreRequest.Builder request) {
+        return switch (request.getOperationCase()) {
+            case PREPARE, READ_SESSIONS, ASK_TO_RELEASE, PUT_CONSUMER -> Priority.URGENT;
+            case WRITE_SESSION -> request.getWriteSession().getTakesOver() ? Priority.URGENT : Priority.BULK;
+            default -> Priority.BULK;
+        };
+    }
+
+    /** Opening a tunnel takes time for each listener, so it is not tried for each client that connects during an outage. */
+    private boolean isCutOff() {
+        return current == null && !router.hasInterest(MqttLinkSubjects.tunnelTo(domain));
     }
 
     /** Sends a request that has no response. */
@@ -111,20 +144,27 @@ final class StoreClient implements Subscriber {
     SubscriptionHandle listen(Subject subject, PrivateSubscriber subscriber) {
         long id = lastId.incrementAndGet();
         router.executeLater(() -> {
-            Tunnel unused = tunnel(); // first, because a new tunnel registers all listeners that exist
             Listener listener = new Listener(subject, subscriber);
+            if (isCutOff()) {
+                reopenLater();
+            } else {
+                register(id, listener, () -> {}); // first, because a new tunnel registers all listeners that exist
+            }
             listeners.put(id, listener);
-            register(id, listener, () -> {});
         });
         return () -> router.executeLater(() -> {
             if (listeners.remove(id) != null) {
                 sendIfOpen(StoreRequest.newBuilder().setStopListening(id));
             }
-            OpenTunnel open = current;
-            if (open != null && listeners.isEmpty() && unanswered.isEmpty()) {
-                open.tunnel.close("its last client has left");
-            }
+            closeIfIdle();
         });
+    }
+
+    private void closeIfIdle() {
+        OpenTunnel open = current;
+        if (open != null && listeners.isEmpty() && unanswered.isEmpty()) {
+            open.tunnel.close("its last client has left");
+        }
     }
 
     private void register(long id, Listener listener, Runnable onRegistered) {
@@ -140,16 +180,16 @@ final class StoreClient implements Subscriber {
         Listen.Builder listen = Listen.newBuilder()
                 .setSubject(UnsafeByteOperations.unsafeWrap(listener.subject.array()))
                 .setUser(listener.subscriber.user());
-        send(StoreRequest.newBuilder().setId(id).setListen(listen).build().toByteString());
+        send(StoreRequest.newBuilder().setId(id).setListen(listen).build().toByteString(), Priority.URGENT);
     }
 
-    private void send(ByteString packet) {
-        tunnel().send(packet, () -> {});
+    private void send(ByteString packet, Priority priority) {
+        tunnel().send(packet, priority, () -> {});
     }
 
     private void sendIfOpen(StoreRequest.Builder request) {
         if (current != null) {
-            send(request.build().toByteString());
+            send(request.build().toByteString(), Priority.BULK);
         }
     }
 
@@ -172,11 +212,24 @@ final class StoreClient implements Subscriber {
                     Tunnel.TICK_MILLIS,
                     () -> router.executeLater(() -> {
                         isReopenScheduled = false;
-                        if (!listeners.isEmpty()) {
+                        if (!listeners.isEmpty() && isCutOff()) {
+                            warn(NO_LINK);
+                            reopenLater();
+                        } else if (!listeners.isEmpty()) {
                             Tunnel unused = tunnel();
                         }
                     }));
         }
+    }
+
+    private void warn(String reason) {
+        warnings.write(
+                "MQTT clients cannot reach their sessions in the JetStream domain \"{}\": {}; it must be a Stanchion cluster with JetStream in this account, behind links that permit {} and {}> account={}",
+                domain,
+                reason,
+                MqttLinkSubjects.tunnelTo(domain),
+                MqttLinkSubjects.TUNNEL_INBOX,
+                account);
     }
 
     private SessionException unavailable(String reason) {
@@ -202,15 +255,25 @@ final class StoreClient implements Subscriber {
     private final class OpenTunnel implements Tunnel.Endpoint {
         final long number;
         final Tunnel tunnel;
+        final AtomicLong inboundBytes = new AtomicLong();
 
         OpenTunnel(long number) {
             this.number = number;
             this.tunnel = new Tunnel(
-                    router,
-                    timers,
-                    new Tunnel.Address(MqttLinkSubjects.tunnelTo(domain), inbox, number),
-                    charges.get(),
-                    this);
+                    router, timers, new Tunnel.Address(MqttLinkSubjects.tunnelTo(domain), inbox, number), this);
+        }
+
+        /** Not from a pool: sessions could use that up, and would then break the tunnel for all. */
+        @Override
+        public boolean tryReserve(long bytes) {
+            boolean hasRoom = inboundBytes.addAndGet(bytes) <= INBOUND_BYTES_MAX;
+            release(hasRoom ? 0 : bytes);
+            return hasRoom;
+        }
+
+        @Override
+        public void release(long bytes) {
+            inboundBytes.addAndGet(-bytes);
         }
 
         /** A session drops the deliveries for which it has no room. */
@@ -220,23 +283,25 @@ final class StoreClient implements Subscriber {
         }
 
         @Override
-        public void onPacket(ByteString packet, Runnable release) throws InvalidProtocolBufferException {
-            StoreResponse response = StoreResponse.parseFrom(packet);
-            Listener listener = listeners.get(response.getId());
-            if (response.hasMessage() && listener != null) {
-                relay(response.getMessage(), listener, release);
-                return;
-            }
+        public void onPacket(ByteString packet, Runnable release) throws IOException {
+            StoreResponse.Builder parsed = StoreResponse.newBuilder();
+            PacketParser.parse(packet, parsed);
             release.run();
-            if (response.hasDroppedBytes() && listener != null) {
-                listener.subscriber.listener().onLoss(response.getDroppedBytes());
-            } else if (!response.hasMessage() && !response.hasDroppedBytes()) {
+            contact.complete(true);
+            StoreResponse response = parsed.build();
+            Listener listener = listeners.get(response.getId());
+            if (!response.hasMessage() && !response.hasDroppedBytes()) {
                 complete(response);
+                closeIfIdle();
+            } else if (listener != null && response.hasMessage()) {
+                relay(response.getMessage(), listener);
+            } else if (listener != null) {
+                listener.subscriber.listener().onLoss(response.getDroppedBytes());
             }
         }
 
-        private void relay(RelayedMessage message, Listener listener, Runnable release) {
-            ByteBuf content = Tunnel.lend(message.getContent(), release);
+        private void relay(RelayedMessage message, Listener listener) {
+            ByteBuf content = Tunnel.toContent(message.getContent());
             try {
                 Subject reply = Subject.ofBytes(message.getReply().toByteArray());
                 listener.subscriber
@@ -261,20 +326,15 @@ final class StoreClient implements Subscriber {
         /** Without a link, subscribers and streams of the other side miss the message. So it must not wait here, and get its PUBACK later. */
         @Override
         public void onUnreachable() {
-            tunnel.close("no link leads to it");
+            tunnel.close(NO_LINK);
         }
 
         @Override
         public void onClosed(String reason) {
             current = null;
+            contact = contact.isDone() ? new CompletableFuture<>() : contact;
             if (!listeners.isEmpty() || !unanswered.isEmpty()) {
-                warnings.write(
-                        "MQTT clients cannot reach their sessions in the JetStream domain \"{}\": {}; it must be a Stanchion cluster with JetStream in this account, behind links that permit {} and {}> account={}",
-                        domain,
-                        reason,
-                        MqttLinkSubjects.tunnelTo(domain),
-                        MqttLinkSubjects.TUNNEL_INBOX,
-                        account);
+                warn(reason);
                 reopenLater();
             }
             List<CompletableFuture<StoreResponse>> lost = List.copyOf(unanswered.values());

@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.gateway.service.StreamAccess;
+import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.jetstream.MessageBatch;
 import io.stanchion.proto.jetstream.MessageQuery;
 import io.stanchion.proto.mqtt.Acknowledgement;
@@ -23,6 +24,8 @@ import io.stanchion.proto.mqtt.WillRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the requests of a {@link RemoteStore}, and carries them out on a {@link LocalStore}. The link is trusted with the sessions of its account,
@@ -37,6 +40,17 @@ record StoreRequestHandler(MqttService service, StreamAccess streams, LocalStore
 
     /** What a session writes at once is bounded by its filters, its packet IDs, its will, and its messages that wait. */
     private static final int SESSION_WRITE_BYTES_MAX = 4 << 20;
+
+    /** A session lets 1 MB of messages wait, and each counts as at least 512 bytes. */
+    private static final int SESSION_MESSAGES_MAX = 4_096;
+
+    /** On these subjects, a message can be a request to a server or a reply. A link has rules for them beyond its permissions. */
+    private static final List<Subject> SERVER_PREFIXES = Stream.of("$", "_INBOX.", "_STAN.", "_GR_.", "_R_.")
+            .map(Subject::of)
+            .toList();
+
+    private static final RateLimitedLogger warnings =
+            new RateLimitedLogger(LoggerFactory.getLogger(StoreRequestHandler.class)::warn);
 
     /** @throws SessionException if the request is invalid or not permitted */
     CompletableFuture<StoreResponse.Builder> carryOut(StoreRequest request) {
@@ -83,7 +97,7 @@ record StoreRequestHandler(MqttService service, StreamAccess streams, LocalStore
         if (message.payloadBytes() <= ChunkedBuffer.SMALL_BYTES_MAX) {
             return ofNumber(writer.apply(message));
         }
-        ByteBuf large = Tunnel.lend(message.payload(), () -> {}); // the request is charged until its response
+        ByteBuf large = Tunnel.toContent(message.payload()); // the request is charged until its response
         try {
             return ofNumber(writer.apply(ApplicationMessage.of(message.subject(), large, message.qos(), false)));
         } finally {
@@ -140,6 +154,7 @@ record StoreRequestHandler(MqttService service, StreamAccess streams, LocalStore
         require(
                 StoredSession.isKey(write.getKey())
                         && StoredSession.isValid(write.getRecord())
+                        && write.getMessagesCount() <= (write.getTakesOver() ? 0 : SESSION_MESSAGES_MAX)
                         && write.getSerializedSize() <= SESSION_WRITE_BYTES_MAX,
                 "session");
         SessionRecord record = withPermittedWill(write.getRecord());
@@ -148,16 +163,18 @@ record StoreRequestHandler(MqttService service, StreamAccess streams, LocalStore
                 .toList();
         // All accounts share the reserve beyond the cluster's limit, so the link must not say how much the record
         // grows.
-        CompletableFuture<Integer> formerBytes =
-                write.getMayUseReserve() && messages.isEmpty() && streams.hasClusterStorageLimit()
-                        ? store.readSession(write.getKey())
-                                .thenApply(former -> former.record().getSerializedSize())
-                        : completedFuture(0);
-        return formerBytes.thenCompose(bytes -> store.writeSession(
-                write.getKey(),
-                new MqttStore.Replaced(write.getSequence(), bytes, write.getMayUseReserve()),
-                record,
-                messages));
+        boolean needsFormer = write.getTakesOver()
+                || (write.getMayUseReserve() && messages.isEmpty() && streams.hasClusterStorageLimit());
+        CompletableFuture<StoredSession> read = needsFormer
+                ? store.readSession(write.getKey())
+                : completedFuture(new StoredSession(write.getKey(), 0, SessionRecord.getDefaultInstance()));
+        return read.thenCompose(found -> {
+            var former = new MqttStore.Replaced(
+                    write.getSequence(), found.record().getSerializedSize(), write.getMayUseReserve());
+            return write.getTakesOver()
+                    ? store.takeOver(found, former, record)
+                    : store.writeSession(write.getKey(), former, record, messages);
+        });
     }
 
     /** This cluster publishes the stored will if the other node dies, and then in the name of the link. That node has its own copy of the will. */
@@ -167,11 +184,17 @@ record StoreRequestHandler(MqttService service, StreamAccess streams, LocalStore
         }
         WillRecord will = record.getWill();
         Subject subject = Subject.ofBytes(will.getSubject().toByteArray());
-        boolean isPermitted = link.permissions().publish().permits(subject)
+        boolean isPermitted = SERVER_PREFIXES.stream().noneMatch(subject::startsWith)
+                && link.permissions().publish().permits(subject)
                 && will.getPayload().size() <= streams.payloadMaxBytes()
                 && (will.getQos() == 0 || mayPublish(MqttLinkSubjects.MESSAGES, subject))
                 && (!will.getRetain() || mayPublish(MqttLinkSubjects.RETAINED, subject));
         if (!isPermitted) {
+            warnings.write(
+                    "the will of an MQTT client in another domain is not stored, so it is lost if its node dies; choose a topic that the link may publish, and that does not begin with $ or a prefix of NATS account={} user={} subject={}",
+                    streams.account(),
+                    link.user(),
+                    subject);
             return record.toBuilder().clearWill().build();
         }
         return record.toBuilder()

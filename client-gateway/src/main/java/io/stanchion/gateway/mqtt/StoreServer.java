@@ -100,7 +100,7 @@ final class StoreServer implements Subscriber, SubscriptionHandle {
     private @Nullable String tryOpen(Tunnel.Address peer, LinkAsSender link) {
         ServedTunnel opened = new ServedTunnel(service, streams, link, peer, closed -> tunnels.remove(peer, closed));
         if (!opened.tryStart()) {
-            return "the user of the link has used up its share of the memory; raise STANCHION_HEAP there";
+            return ServedTunnel.NO_MEMORY;
         }
         tunnels.putIfAbsent(peer, opened); // a tunnel that loses this race stays silent, and ends
         return null;

@@ -28,7 +28,7 @@ record StoredSession(String key, long sequence, SessionRecord record) {
     private static final Pattern CONSUMER_NAME = Pattern.compile(NAME + "_\\d{1,20}");
     private static final Pattern PRIVATE_SUBJECT =
             Pattern.compile(Pattern.quote(Topics.INTERNAL) + "(conn\\." + NAME + "|sub\\." + CONSUMER_NAME + ")");
-    private static final Pattern KEY = Pattern.compile("[^\\s.*>]{1,256}(>\\p{XDigit}+)?");
+    private static final Pattern KEY = Pattern.compile(MqttStreamFormat.CLIENT_ID + "(>\\p{XDigit}{32})?");
 
     /** @throws IllegalArgumentException if no session can have written this message */
     static StoredSession of(StoredMessage message) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.mqtt;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
@@ -11,12 +12,13 @@ import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.mqtt.TunnelFrame;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,10 @@ final class Tunnel {
     /** A frame fits into a small {@code max_payload}. */
     static final int FRAME_DATA_BYTES_MAX = 3_900;
 
-    static final int WINDOW_BYTES = 256 << 10;
+    private static final int FRAME_BYTES_MAX = 2 * FRAME_DATA_BYTES_MAX;
+
+    /** An urgent packet waits behind a full window, which takes a second at 1 Mbit/s. */
+    static final int WINDOW_BYTES = 128 << 10;
 
     /** An idle end sends an empty frame in each tick. */
     static final long TICK_MILLIS = 1_000;
@@ -45,10 +50,13 @@ final class Tunnel {
     private final Address peer;
     private final Endpoint endpoint;
 
-    /** Guarded by itself. */
-    private final MemoryCharge memory;
+    private final Queue<Packet> urgent = new ArrayDeque<>();
+    private final Queue<Packet> bulk = new ArrayDeque<>();
 
+    /** The packets whose place in the stream is fixed: those of the next frame. */
     private final Queue<Packet> unsent = new ArrayDeque<>();
+
+    private long unsentBytes;
     private long sentBytes;
 
     /** Of the first unsent packet. */
@@ -78,11 +86,17 @@ final class Tunnel {
 
     /** What uses one end of the tunnel. */
     interface Endpoint {
+        /** Reserves memory for what has arrived. Any thread. */
+        boolean tryReserve(long bytes);
+
+        /** Any thread. */
+        void release(long bytes);
+
         /** While this is false, packets wait, and the window stops the peer. {@link Tunnel#resume} ends the wait. */
         boolean isReady();
 
         /** @param release to be run once, on any thread, when the packet no longer takes memory */
-        void onPacket(ByteString packet, Runnable release) throws InvalidProtocolBufferException;
+        void onPacket(ByteString packet, Runnable release) throws IOException;
 
         /** Nobody listens on the subject of the peer. Unless the endpoint closes the tunnel, the next tick tries again. */
         void onUnreachable();
@@ -90,13 +104,19 @@ final class Tunnel {
         void onClosed(String reason);
     }
 
+    /** Packets of one priority keep their order. */
+    enum Priority {
+        /** For what a connecting client waits for. It passes the bulk packets that have not begun. */
+        URGENT,
+        BULK
+    }
+
     private record Packet(ByteString bytes, Runnable onSent) {}
 
-    Tunnel(Router router, Timers timers, Address peer, MemoryCharge memory, Endpoint endpoint) {
+    Tunnel(Router router, Timers timers, Address peer, Endpoint endpoint) {
         this.router = router;
         this.timers = timers;
         this.peer = peer;
-        this.memory = memory;
         this.endpoint = endpoint;
     }
 
@@ -107,12 +127,14 @@ final class Tunnel {
 
     /** Returns null unless a server has sent the borrowed message as a frame. */
     static @Nullable TunnelFrame tryParse(Message message) {
-        if (message.sender() == null || message.recipient() != null) {
+        if (message.sender() == null
+                || message.recipient() != null
+                || message.content().readableBytes() > FRAME_BYTES_MAX) {
             return null;
         }
         try {
-            TunnelFrame frame = TunnelFrame.parseFrom(ByteBufUtil.getBytes(ApplicationMessage.payloadOf(message)));
-            return frame.getSerializedSize() <= WINDOW_BYTES ? frame : null;
+            return DiscardUnknownFieldsParser.wrap(TunnelFrame.parser())
+                    .parseFrom(ByteBufUtil.getBytes(ApplicationMessage.payloadOf(message)));
         } catch (InvalidProtocolBufferException e) {
             return null;
         }
@@ -125,9 +147,9 @@ final class Tunnel {
                 .toList());
     }
 
-    /** The bytes of a packet as the content of a message. The caller releases the result, and the last holder thereby runs {@code release}. */
-    static ChunkedBuffer lend(ByteString bytes, Runnable release) {
-        ChunkedBuffer buffer = new ChunkedBuffer(release);
+    /** A copy as the content of a message, in the form that a large message needs. The caller releases the result. */
+    static ChunkedBuffer toContent(ByteString bytes) {
+        ChunkedBuffer buffer = new ChunkedBuffer(() -> {});
         for (int start = 0; start < bytes.size(); start += ChunkedBuffer.CHUNK_BYTES) {
             buffer.append(bytes.substring(start, Math.min(bytes.size(), start + ChunkedBuffer.CHUNK_BYTES))
                     .toByteArray());
@@ -135,38 +157,25 @@ final class Tunnel {
         return buffer;
     }
 
-    /** Any thread. */
-    boolean tryReserve(long bytes) {
-        synchronized (memory) {
-            return memory.tryResize(memory.bytes() + bytes);
-        }
-    }
-
-    /** Any thread. */
-    void release(long bytes) {
-        synchronized (memory) {
-            memory.tryResize(memory.bytes() - bytes);
-        }
-    }
-
     /**
      * Queues a packet. The caller limits the memory of the queue.
      *
      * @param onSent runs when the packet has left the queue, also because the tunnel has closed
      */
-    void send(ByteString packet, Runnable onSent) {
+    void send(ByteString packet, Priority priority, Runnable onSent) {
         if (isClosed) {
             onSent.run();
             return;
         }
         byte[] length = ByteBuffer.allocate(Integer.BYTES).putInt(packet.size()).array();
-        unsent.add(new Packet(UnsafeByteOperations.unsafeWrap(length).concat(packet), onSent));
+        (priority == Priority.URGENT ? urgent : bulk)
+                .add(new Packet(UnsafeByteOperations.unsafeWrap(length).concat(packet), onSent));
         flushSoon();
     }
 
     /** Any thread. A frame without memory is dropped, and the resulting gap closes the tunnel. */
     void offer(TunnelFrame frame) {
-        if (tryReserve((long) OVERHEAD_BYTES + frame.getData().size())) {
+        if (endpoint.tryReserve((long) OVERHEAD_BYTES + frame.getSerializedSize())) {
             router.executeLater(() -> receive(frame));
         }
     }
@@ -180,7 +189,7 @@ final class Tunnel {
         } else if (receivedBytes + data.size() - consumedBytes > WINDOW_BYTES || frame.getConsumed() > sentBytes) {
             close("a frame has violated the window");
         }
-        release(OVERHEAD_BYTES + (isClosed ? data.size() : 0L));
+        endpoint.release((long) OVERHEAD_BYTES + frame.getSerializedSize() - (isClosed ? 0 : data.size()));
         if (!isClosed) {
             silentTicks = 0;
             consumedByPeer = Math.max(consumedByPeer, frame.getConsumed());
@@ -203,10 +212,10 @@ final class Tunnel {
             inbound = inbound.substring((int) size);
             consumed = Math.max(consumed, receivedBytes - inbound.size());
             try {
-                endpoint.onPacket(packet, () -> release(size));
-            } catch (InvalidProtocolBufferException e) {
-                release(size);
-                close("a packet is malformed");
+                endpoint.onPacket(packet, () -> endpoint.release(size));
+            } catch (IOException e) {
+                endpoint.release(size);
+                close("a packet is malformed: " + e.getMessage());
             }
         }
         // Small packets need no frame of their own for that: their answer or the next tick reports it.
@@ -222,7 +231,7 @@ final class Tunnel {
 
     /** The packets of the tasks that already wait share their frames. */
     private void flushSoon() {
-        if (!isFlushScheduled && (isFrameDue || !unsent.isEmpty())) {
+        if (!isFlushScheduled && (isFrameDue || unsentBytes > 0 || !urgent.isEmpty() || !bulk.isEmpty())) {
             isFlushScheduled = true;
             router.executeLater(this::flush);
         }
@@ -242,6 +251,7 @@ final class Tunnel {
             }
             isFrameDue = false;
             sentBytes += data.size();
+            unsentBytes -= data.size();
             sentOfFirst += data.size();
             while (!unsent.isEmpty() && sentOfFirst >= unsent.element().bytes.size()) {
                 Packet sent = unsent.remove();
@@ -252,6 +262,11 @@ final class Tunnel {
     }
 
     private ByteString peek(int bytesMax) {
+        while (unsentBytes < bytesMax && !(urgent.isEmpty() && bulk.isEmpty())) {
+            Packet next = (urgent.isEmpty() ? bulk : urgent).remove();
+            unsent.add(next);
+            unsentBytes += next.bytes.size();
+        }
         ByteString data = ByteString.EMPTY;
         int start = sentOfFirst;
         for (Packet next : unsent) {
@@ -286,10 +301,11 @@ final class Tunnel {
     private void end(String reason) {
         if (!isClosed) {
             isClosed = true;
-            release(inbound.size());
+            endpoint.release(inbound.size());
             inbound = ByteString.EMPTY;
-            while (!unsent.isEmpty()) {
-                unsent.remove().onSent.run();
+            for (Queue<Packet> packets : List.of(unsent, urgent, bulk)) {
+                packets.forEach(packet -> packet.onSent.run());
+                packets.clear();
             }
             endpoint.onClosed(reason);
         }

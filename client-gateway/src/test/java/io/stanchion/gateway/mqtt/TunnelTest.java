@@ -2,17 +2,21 @@ package io.stanchion.gateway.mqtt;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
-import io.stanchion.gateway.core.memory.ClientMemoryQuota;
-import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.proto.mqtt.PublishedMessage;
+import io.stanchion.proto.mqtt.SessionWrite;
+import io.stanchion.proto.mqtt.StoreRequest;
 import io.stanchion.proto.mqtt.TunnelFrame;
 import io.stanchion.testkit.SeededTest;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -25,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Two ends on one router. The test decides which frames arrive, and when a tick passes. */
 class TunnelTest {
     private final Router router = new Router();
-    private final ClientMemoryQuota memory = ClientMemoryQuota.forQueuedItems(64 << 20);
+    private final AtomicLong reservedBytes = new AtomicLong();
     private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();
     private final End near = new End("near", "far");
     private final End far = new End("far", "near");
@@ -46,7 +50,6 @@ class TunnelTest {
                         return () -> {};
                     },
                     new Tunnel.Address(Subject.of(other), "inbox", 1),
-                    new MemoryCharge(memory, ClientMemoryQuota.Owner.of("A", name, 0)),
                     this);
             var unused = router.subscribe(Subject.of(name), null, SubscriptionScope.CLUSTER, message -> {
                 TunnelFrame frame = requireNonNull(Tunnel.tryParse(message));
@@ -60,7 +63,18 @@ class TunnelTest {
         }
 
         void send(ByteString packet) {
-            router.executeLater(() -> tunnel.send(packet, () -> {}));
+            router.executeLater(() -> tunnel.send(packet, Tunnel.Priority.BULK, () -> {}));
+        }
+
+        @Override
+        public boolean tryReserve(long bytes) {
+            reservedBytes.addAndGet(bytes);
+            return true;
+        }
+
+        @Override
+        public void release(long bytes) {
+            reservedBytes.addAndGet(-bytes);
         }
 
         @Override
@@ -112,7 +126,7 @@ class TunnelTest {
         await().until(() -> far.packets.size() + near.packets.size() == 2 * sent.size());
 
         assertThat(far.packets.equals(sent) && near.packets.equals(sent)).isTrue();
-        await().until(() -> memory.takenBytes() == 0);
+        await().until(() -> reservedBytes.get() == 0);
     }
 
     @Test
@@ -131,6 +145,38 @@ class TunnelTest {
     }
 
     @Test
+    void shouldLetAnUrgentPacketPassThoseThatHaveNotBegun() {
+        ByteString large = ByteString.copyFrom(new byte[2 * Tunnel.WINDOW_BYTES]);
+        far.isReady = false;
+        near.send(large);
+        near.send(large);
+        settle();
+
+        router.executeLater(() -> near.tunnel.send(ByteString.EMPTY, Tunnel.Priority.URGENT, () -> {}));
+        far.isReady = true;
+        router.executeLater(far.tunnel::resume);
+
+        await().until(() -> far.packets.size() == 3);
+        assertThat(far.packets).map(ByteString::size).containsExactly(large.size(), 0, large.size());
+    }
+
+    @Test
+    void shouldRefuseAPacketWithMillionsOfEmptyElementsButNotOneLargeMessage() throws IOException {
+        SessionWrite.Builder many = SessionWrite.newBuilder()
+                .addAllMessages(Collections.nCopies(1_000_000, PublishedMessage.getDefaultInstance()));
+        StoreRequest large = StoreRequest.newBuilder()
+                .setStore(PublishedMessage.newBuilder().setPayload(ByteString.copyFrom(new byte[4 << 20])))
+                .build();
+        StoreRequest.Builder parsed = StoreRequest.newBuilder();
+
+        assertThatThrownBy(() -> PacketParser.parse(
+                        StoreRequest.newBuilder().setWriteSession(many).build().toByteString(), parsed))
+                .hasMessageContaining("too many fields");
+        PacketParser.parse(large.toByteString(), parsed);
+        assertThat(parsed.build().equals(large)).isTrue();
+    }
+
+    @Test
     void shouldCloseBothEndsAndPassNothingOnAfterALostFrame() {
         far.isCutOff = true;
         near.send(ByteString.copyFromUtf8("lost"));
@@ -142,7 +188,7 @@ class TunnelTest {
 
         assertThat(far.packets).isEmpty();
         assertThat(near.closedFor).contains("frames were lost");
-        assertThat(memory.takenBytes()).isZero();
+        assertThat(reservedBytes.get()).isZero();
     }
 
     @Test
@@ -181,6 +227,6 @@ class TunnelTest {
         settle();
 
         assertThat(far.closedFor).contains("violated the window");
-        assertThat(memory.takenBytes()).isZero();
+        assertThat(reservedBytes.get()).isZero();
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.systemtests.mqtt;
 
 import static io.stanchion.testkit.RawMqttClient.CLEAN;
 import static io.stanchion.testkit.RawMqttClient.DUP;
+import static io.stanchion.testkit.RawMqttClient.LOGIN;
 import static io.stanchion.testkit.RawMqttClient.PERSISTENT;
 import static io.stanchion.testkit.RawMqttClient.PUBACK;
 import static io.stanchion.testkit.RawMqttClient.PUBREL;
@@ -13,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
+import io.nats.client.api.StreamConfiguration;
 import io.stanchion.systemtests.fixture.LinkedCluster;
 import io.stanchion.systemtests.fixture.MqttTestBase;
 import io.stanchion.systemtests.fixture.NatsConnections;
@@ -113,6 +115,71 @@ class MqttForeignDomainIT extends MqttTestBase {
 
             idle.expect("a=meanwhile q1");
             moved.expectEnd();
+        }
+    }
+
+    @Test
+    void shouldPublishOnlyTheWillsThatBecameDueDuringAShortOutage() throws Exception {
+        try (TestCluster hub = startHiddenHub();
+                TcpProxy link = TcpProxy.to(ports.get(0));
+                TestCluster edge = startEdge(WITHOUT_JETSTREAM, LinkKind.HUB, List.of(link.port()))) {
+            int away = awaitServed(edge);
+            int flags = PERSISTENT | WILL | WILL_QOS_1;
+            RawMqttClient polite = connect(away, flags, "polite", "gone", "polite");
+            RawMqttClient lost = connect(away, flags, "lost", "gone", "lost");
+            RawMqttClient reader = subscribed(connect(portOf(hub.awaitLeader()), CLEAN, ""), "gone", 1);
+
+            link.cut();
+            polite.disconnect();
+            lost.close();
+            open(away).connect(CLEAN, "").expect("CONNACK 3");
+            link.heal();
+
+            reader.expect("gone=lost q1");
+            publish(resume(away, "polite"), "gone", "marker", 0);
+            reader.expect("gone=marker q1");
+        }
+    }
+
+    /** The link itself may not publish to the API without a domain. */
+    @Test
+    void shouldNotPublishAStoredWillOfALeafNodeAsARequest() throws Exception {
+        try (TestCluster hub = startHiddenHub();
+                TcpProxy link = TcpProxy.to(ports.get(0));
+                TestCluster edge = startEdge(WITHOUT_JETSTREAM, LinkKind.HUB, List.of(link.port()));
+                Connection nats = NatsConnections.open(
+                        "nats://127.0.0.1:" + hub.awaitLeader().clientPort())) {
+            nats.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder().name("S").build());
+            Subscription requests = nats.subscribe("$JS.API.STREAM.DELETE.*");
+            connect(awaitServed(edge), CLEAN | WILL, "device", "$JS/API/STREAM/DELETE/S", "");
+
+            link.cut();
+            connect(portOf(hub.awaitLeader()), CLEAN, "device");
+
+            assertThat(nats.jetStreamManagement().getStreamNames()).contains("S");
+            assertThat(requests.getPendingMessageCount()).isZero();
+        }
+    }
+
+    @Test
+    void shouldDeliverAnImportedMessageOnceAtTheLeafNode() throws Exception {
+        String accounts = """
+                no_auth_user: a
+                accounts {
+                  A { jetstream: enabled, users: [{ user: a, password: p }], imports: [{ stream: { account: B, subject: ">" } }] }
+                  B { jetstream: enabled, users: [{ user: b, password: p }], exports: [{ stream: ">" }] }
+                }
+                """;
+        try (TestCluster hub = startHub(HUB + accounts, LinkKind.HUB, 1);
+                TestCluster edge = startEdge(WITHOUT_JETSTREAM, LinkKind.HUB, ports.subList(0, 1))) {
+            RawMqttClient reader = subscribed(connect(awaitServed(edge), CLEAN, ""), "a", 2);
+
+            connect(portOf(hub.awaitLeader()), CLEAN | LOGIN, "", "b", "p")
+                    .publish("a", "x", 2, 0, 1)
+                    .expect("PUBREC 1");
+
+            reader.expect("a=x q2");
         }
     }
 
