@@ -724,8 +724,8 @@ public enum Difference {
     INBOXES_AT_RESTRICTED_SPOKE(
             Area.LINKS,
             "Tells a leaf node with permissions every inbox to which it may publish.",
-            "Hides [the inboxes behind other links](leaf-nodes.md#permissions) while the account offers NATS Streaming to links, and warns. Replies and pulls arrive, but a push consumer of that leaf node does not start for such an inbox. While an inbox is hidden, a pull there outlives its client, and its messages wait for `ack_wait`.",
-            "The leaf node could forge streaming deliveries to those inboxes."),
+            "Does the same with the file of a nats-server. Only if the configuration [offers NATS Streaming to links](streaming-over-links.md#with-jetstream), it hides [the inboxes behind other links](leaf-nodes.md#permissions), and warns. Replies and pulls arrive, but a push consumer of that leaf node does not start for such an inbox. While an inbox is hidden, a pull there outlives its client, and its messages wait for `ack_wait`.",
+            "The leaf node could forge streaming deliveries and PubAcks to those inboxes."),
     DELIVERY_TO_DENIED_IMPORT(
             Area.LINKS,
             "Sends to all subscribers of a deliver subject or reply subject that a hub has named, also if it is in `deny_imports`.",

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What crosses the link of a spoke, whether it keeps to what it is told or not. */
 class AcceptedLeafDialectTest {
     private static final Login ANN = new Login("ann", true);
+    private static final String ACK = "$JS.ACK.s.c.1.2.3.4.5";
     private static final Permissions CHANNELS_ONLY = new Permissions(
             SubjectRules.NONE,
             SubjectRules.NONE,

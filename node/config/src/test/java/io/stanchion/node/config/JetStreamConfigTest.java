@@ -164,6 +164,19 @@ class JetStreamConfigTest {
         assertThat(file.load(text, flag).streaming().servesLinks()).isEqualTo(isOffered);
     }
 
+    /** Its leaf nodes with permissions then learn all inboxes, as from a nats-server. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                                                  | true
+            authorization { users: [{ user: a, password: p }] }                 | false
+            authorization { users: [{ user: a, password: p }] }, streaming {}   | true
+            """)
+    void shouldOfferNoStreamingToTheLinksOfAHubWithUsersUnlessItIsConfigured(String text, boolean isOffered)
+            throws Exception {
+        assertThat(file.load("leafnodes { port: 7422 }\n" + text).streaming().servesLinks())
+                .isEqualTo(isOffered);
+    }
+
     @Test
     void shouldWarnOnceOfTheUsersWhoCanDoMoreThroughJetStream() throws Exception {
         String text = """

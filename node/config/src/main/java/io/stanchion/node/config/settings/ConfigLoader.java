@@ -179,6 +179,7 @@ public final class ConfigLoader {
         if (!errors.isIncomplete()) {
             values.check(() -> JetStreamBlock.hideUnaskedStreaming(values, program));
             values.check(() -> RouteSettings.implyForCoreNats(values, program, errors));
+            values.check(() -> LeafSettings.hideUnaskedStreaming(values, program));
             values.check(() -> JetStreamBlock.locateNatsServerStore(values, environment));
             values.check(() -> encryption.resolve(errors));
             values.check(() -> LoginSettings.adoptFlags(values, errors));

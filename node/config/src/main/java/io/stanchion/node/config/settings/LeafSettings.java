@@ -7,6 +7,7 @@ import io.stanchion.gateway.link.leaf.LeafRemoteConfig;
 import io.stanchion.gateway.security.Nkey;
 import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.tls.TlsSettings;
+import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.security.TlsType;
 import io.stanchion.node.config.settings.Setting.Section;
 import io.stanchion.node.config.syntax.ConfigErrors;
@@ -65,6 +66,19 @@ final class LeafSettings {
 
     static boolean areOn(SettingValues values) {
         return PORT.isOpen(values) || !enabled(values).isEmpty();
+    }
+
+    /**
+     * To protect streaming clients behind links, a hub hides their inboxes from leaf nodes with permissions, whose push consumers need those names.
+     * The file of a nats-server must not pay that price. Call this before any setting of streaming is derived from another setting.
+     */
+    static void hideUnaskedStreaming(SettingValues values, ProgramName program) {
+        boolean mayHavePermissions = haveLogins(values)
+                || OperatorSettings.areOn(values)
+                || AccountSettings.users(values).findAny().isPresent();
+        if (PORT.isOpen(values) && mayHavePermissions && JetStreamBlock.isWithoutStreaming(values, program)) {
+            values.put(SettingDefinitions.SERVE_LINKS, false, values.locationOf(PORT.port));
+        }
     }
 
     private static List<LeafRemoteEntry> enabled(SettingValues values) {
