@@ -63,8 +63,9 @@ final class MessageExpiry {
     }
 
     /** Returns the run of markers that the caller must store. */
-    ByteString apply() {
-        while (editor.work().isLeft()) {
+    ByteString apply(long messagesMax) {
+        long messagesBefore = content.messages;
+        while (messagesBefore - content.messages < messagesMax && editor.work().isLeft()) {
             long ageNanos = ageDeadlineNanos(config, content);
             if (Math.min(ageNanos, timers.expiryNanos) > nowNanos) {
                 break;

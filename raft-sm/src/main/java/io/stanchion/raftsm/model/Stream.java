@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stanchion.proto.JetStreamError;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.SourceNames;
+import io.stanchion.proto.StreamRecordCursor;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.StreamConfig.Retention;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command removes only as many messages as the {@link WorkBudget} of its entry allows. Ticks remove the rest: the oldest messages until the limits
  * of the stream hold, and in a sweep those that are beyond the limit of their subject, or that no consumer needs. They also remove the
- * rows of {@link PurgedRuns}.
+ * rows of {@link PurgedRuns}. A publish removes little of that backlog, so its cost follows its own messages.
  */
 public sealed class Stream permits ChannelBackedStream {
     /** A purge up to a later sequence means all messages. Consumers could not start at the messages that follow. */
@@ -43,6 +44,9 @@ public sealed class Stream permits ChannelBackedStream {
 
     /** Ticks follow each other for minutes after a large purge, and each publish waits for one. With a whole share, that would take 40 ms. */
     private static final long CLEANING_WORK = 256L * WorkBudget.ROW;
+
+    /** A publish that needs the room of expired messages removes them in steps of this size. */
+    private static final int ROOM_STEP_MESSAGES = 64;
 
     private final Streams streams;
     private final Channel channel;
@@ -69,6 +73,9 @@ public sealed class Stream permits ChannelBackedStream {
     /** See {@link #keepsUnclaimed}. */
     private long unclaimedLast;
 
+    /** Whether a publish has found more expired messages than it could remove, and some are still left. */
+    private boolean hasExpiryBacklog;
+
     /** What the totals of the account contain for this stream. */
     private StorageQuota.@Nullable Share counted;
 
@@ -76,6 +83,11 @@ public sealed class Stream permits ChannelBackedStream {
     private @Nullable Subjects subjects;
 
     private record Subjects(SubjectFilter filter, int wildcards) {}
+
+    private interface Expiry {
+        /** Removes expired messages, and returns whether none is left. */
+        boolean tryFinish(WorkBudget work, long messagesMax);
+    }
 
     Stream(Streams streams, Channel channel, StreamRow stored) {
         this.streams = streams;
@@ -92,6 +104,7 @@ public sealed class Stream permits ChannelBackedStream {
         sweepFirst = stored.getSweepFirst();
         sweepLast = stored.getSweepLast();
         unclaimedLast = stored.getUnclaimedLast();
+        hasExpiryBacklog = stored.getHasExpiryBacklog();
         charge = channel.budget().newCharge(channel.owner());
         charge.set(MemoryCost.ofStream(config) + origins.removedBytes());
         count();
@@ -107,7 +120,8 @@ public sealed class Stream permits ChannelBackedStream {
                 .setMessageIds(ids.toRow())
                 .setSweepFirst(sweepFirst)
                 .setSweepLast(sweepLast)
-                .setUnclaimedLast(unclaimedLast);
+                .setUnclaimedLast(unclaimedLast)
+                .setHasExpiryBacklog(hasExpiryBacklog);
         if (load.getSerializedSize() > 0) {
             row.setLoad(load);
         }
@@ -336,17 +350,24 @@ public sealed class Stream permits ChannelBackedStream {
             EffectCollector out,
             Function<StreamAppender, StreamReply> action) {
         expireIds(out);
-        expireWithTimers(out);
+        if (config.getAllowMsgTtl() && hasExpiredMessage(out)) {
+            expireBefore(records, limits, (work, max) -> expireWithTimers(work, max, out));
+        }
         long formerTimerNanos = timerNanos();
         StreamContentEditor editor = edit(Cause.LIMITS, out);
-        enforceAge(editor, out);
+        if (!config.getAllowMsgTtl() && hasExpiredMessage(out)) {
+            expireBefore(records, limits, (work, max) -> editor.spending(work, () -> enforceAge(editor, max, out)));
+        }
+        setExpiryBacklog(hasExpiredMessage(out));
         boolean wasEmpty = content.messages == 0;
         long formerLast = content.last;
         StreamReply reply = action.apply(new StreamAppender(this, editor, room(limits), records, out));
-        enforceTotals(editor);
+        displace(editor);
         editor.removePurged(content.last - formerLast); // so that the index shrinks at any rate of publishing
         editor.finish();
-        expireWithTimers(out); // with the work that the messages have granted, so that expiry keeps up with any rate
+        if (!hasExpiryBacklog) {
+            expireWithTimers(work(), Long.MAX_VALUE, out); // a mirror may have copied expired messages
+        }
         requestTrim(out);
         if (timerNanos() < formerTimerNanos) {
             requestTimerTick(out);
@@ -355,6 +376,40 @@ public sealed class Stream permits ChannelBackedStream {
             out.add(new MessageExpiresAt(expiryNanos()));
         }
         return reply;
+    }
+
+    /**
+     * Removes expired messages before the checks of a publish: all if they are few, otherwise one for each new message, and as many bytes as the new
+     * messages need in a full stream. So expiry keeps up with any rate. The rest stays visible to the checks, as to readers, until a tick removes it.
+     */
+    private void expireBefore(ByteString records, JetStreamLimits limits, Expiry expiry) {
+        long formerBytes = content.bytes;
+        if (!hasExpiryBacklog && expiry.tryFinish(backlogWork(), Long.MAX_VALUE)) {
+            return;
+        }
+        long added = 0;
+        long addedBytes = 0;
+        for (StreamRecordCursor record = new StreamRecordCursor(records); record.next(); added++) {
+            addedBytes += StreamAppender.sizeOfMessage(config, record.subject(), record);
+        }
+        boolean isFinished =
+                expiry.tryFinish(WorkBudget.ofCommand(added * StreamAppender.workPerMessage(content)), added);
+        long bytesMax = Math.max(formerBytes, refusedAboveBytes(limits));
+        while (!isFinished && content.bytes + addedBytes > bytesMax && work().isLeft()) {
+            isFinished = expiry.tryFinish(work(), ROOM_STEP_MESSAGES);
+        }
+    }
+
+    private void setExpiryBacklog(boolean isLeft) {
+        if (isLeft != hasExpiryBacklog) {
+            hasExpiryBacklog = isLeft;
+            channel.changed();
+        }
+    }
+
+    private long refusedAboveBytes(JetStreamLimits limits) {
+        boolean isRefusing = config.getDiscard() == StreamConfig.Discard.NEW && config.getMaxBytes() > 0;
+        return Math.min(room(limits).bytes(), isRefusing ? config.getMaxBytes() : Long.MAX_VALUE);
     }
 
     /** Stores subject delete markers, or the message of a schedule. The caller must {@link #finish} the editor. */
@@ -366,7 +421,7 @@ public sealed class Stream permits ChannelBackedStream {
             EffectCollector out) {
         StreamReply reply = new StreamAppender(this, editor, room, records, out).generate(conditions);
         if (sweepLast == 0) { // the sweep may bring the totals below their limits
-            enforceTotals(editor);
+            displace(editor);
         }
         return reply;
     }
@@ -436,6 +491,10 @@ public sealed class Stream permits ChannelBackedStream {
         return neededOf(subject, streams.work(account)).negate();
     }
 
+    final WorkBudget backlogWork() {
+        return streams.backlogWork(account);
+    }
+
     final WorkBudget counterWork() {
         return streams.counterWork(account);
     }
@@ -476,19 +535,20 @@ public sealed class Stream permits ChannelBackedStream {
             content.timers.adjust(content, out.timeNanos(), work());
             channel.changed();
         }
-        expireWithTimers(out);
+        expireWithTimers(work(), Long.MAX_VALUE, out);
         if (isBeyondLimits(out)) {
             StreamContentEditor editor = edit(Cause.LIMITS, out);
-            enforceAge(editor, out);
+            enforceAge(editor, Long.MAX_VALUE, out);
             sweep(editor);
             if (sweepLast == 0) { // the sweep may bring the totals below their limits
-                enforceTotals(editor);
+                enforceTotals(editor, 0, 0);
             }
             work().reserve(Math.max(0, work().left() - CLEANING_WORK));
             editor.removePurged(Long.MAX_VALUE);
             work().releaseReserve();
             editor.finish();
         }
+        setExpiryBacklog(hasExpiryBacklog && hasExpiredMessage(out));
         return !isBeyondLimits(out);
     }
 
@@ -496,14 +556,14 @@ public sealed class Stream permits ChannelBackedStream {
         return sweepLast != 0
                 || !content.purged.isEmpty()
                 || content.timers.isAdjusting()
-                || isBeyondTotals()
+                || isBeyondTotals(0, 0)
                 || hasExpiredMessage(out);
     }
 
     /** With {@code discard: new}, these limits only refuse messages. An update that lowers them removes nothing. */
-    private boolean isBeyondTotals() {
-        return ((config.getMaxMsgs() > 0 && content.messages > config.getMaxMsgs())
-                        || (config.getMaxBytes() > 0 && content.bytes > config.getMaxBytes()))
+    private boolean isBeyondTotals(long messagesKept, long bytesKept) {
+        return ((config.getMaxMsgs() > 0 && content.messages > Math.max(config.getMaxMsgs(), messagesKept))
+                        || (config.getMaxBytes() > 0 && content.bytes > Math.max(config.getMaxBytes(), bytesKept)))
                 && config.getDiscard() != StreamConfig.Discard.NEW;
     }
 
@@ -511,11 +571,14 @@ public sealed class Stream permits ChannelBackedStream {
         return expiryNanos() <= out.timeNanos();
     }
 
-    /** Takes the place of {@link #enforceAge} if the stream allows TTLs. Each marker replaces a message, so markers need no room in the account. */
-    private void expireWithTimers(EffectCollector out) {
+    /**
+     * Takes the place of {@link #enforceAge} if the stream allows TTLs. Each marker replaces a message, so markers need no room in the account.
+     * Returns whether no expired message is left.
+     */
+    private boolean expireWithTimers(WorkBudget work, long messagesMax, EffectCollector out) {
         if (config.getAllowMsgTtl() && hasExpiredMessage(out)) {
-            StreamContentEditor editor = edit(Cause.LIMITS, out);
-            ByteString markers = new MessageExpiry(this, editor, out.timeNanos()).apply();
+            StreamContentEditor editor = new StreamContentEditor(this, work, Cause.LIMITS, out);
+            ByteString markers = new MessageExpiry(this, editor, out.timeNanos()).apply(messagesMax);
             editor.finish();
             channel.changed();
             if (!markers.isEmpty()) {
@@ -525,19 +588,29 @@ public sealed class Stream permits ChannelBackedStream {
                 requestTimerTick(out);
             }
         }
+        return !hasExpiredMessage(out);
     }
 
-    private void enforceAge(StreamContentEditor editor, EffectCollector out) {
+    /** Returns whether no expired message is left. */
+    private boolean enforceAge(StreamContentEditor editor, long messagesMax, EffectCollector out) {
+        long messagesBefore = content.messages;
         while (!config.getAllowMsgTtl()
+                && messagesBefore - content.messages < messagesMax
                 && hasExpiredMessage(out)
                 && editor.work().isLeft()) {
             editor.removeFirst();
         }
+        return !hasExpiredMessage(out);
     }
 
-    /** Enforces the limits of count and size. */
-    void enforceTotals(StreamContentEditor editor) {
-        while (isBeyondTotals() && editor.work().isLeft()) {
+    /** Removes the oldest messages in place of those that the editor has stored. An earlier excess, as after a lowered limit, is left to ticks. */
+    final void displace(StreamContentEditor editor) {
+        enforceTotals(editor, editor.messagesBefore(), editor.bytesBefore());
+    }
+
+    /** Enforces the limits of count and size, as if they were at least this high. */
+    private void enforceTotals(StreamContentEditor editor, long messagesKept, long bytesKept) {
+        while (isBeyondTotals(messagesKept, bytesKept) && editor.work().isLeft()) {
             editor.removeFirst();
         }
     }

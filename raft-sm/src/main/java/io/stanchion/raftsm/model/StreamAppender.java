@@ -148,7 +148,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             } else {
                 editor.closeRunIfLarge();
             }
-            stream.enforceTotals(editor);
+            stream.displace(editor);
             counterValues.clear();
             replaceBy(batch.sumAt(index));
             accept(own, stream.ids().candidate(own.getMessageId()), isNeeded());
@@ -240,9 +240,11 @@ sealed class StreamAppender permits ChannelStreamAppender {
     }
 
     private void grantWork() {
-        editor.work()
-                .grant(WORK_PER_MESSAGE
-                        + (editor.content().timers.isEmpty() ? 0L : TimerRegistration.WORK_PER_MESSAGE));
+        editor.work().grant(workPerMessage(editor.content()));
+    }
+
+    static long workPerMessage(StreamContent content) {
+        return WORK_PER_MESSAGE + (content.timers.isEmpty() ? 0L : TimerRegistration.WORK_PER_MESSAGE);
     }
 
     private FastBatchOrder fastBatches() {
@@ -287,11 +289,11 @@ sealed class StreamAppender permits ChannelStreamAppender {
     private @Nullable ApiError checkAndStore(PublishConditions conditions, Candidate id) {
         Rollup rollup = conditions.getRollup();
         if (config.getMaxMsgsPerSubject() > 0 || rollup != Rollup.NONE || conditions.hasExpectedLastSubjectSequence()) {
-            stream.enforceTotals(editor);
+            stream.displace(editor);
         }
         ApiError error = null;
         if (config.getAllowMsgCounter()) {
-            stream.enforceTotals(editor);
+            stream.displace(editor);
             error = addToCounter(editor.counter(subject));
         }
         if (error == null) {
@@ -389,7 +391,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
             return error;
         }
         if (isNeeded && isBeyondRoom()) {
-            stream.enforceTotals(editor);
+            stream.displace(editor);
             return isBeyondRoom() ? room.error() : null;
         }
         return null;
@@ -471,20 +473,33 @@ sealed class StreamAppender permits ChannelStreamAppender {
     }
 
     private void rollUp(SubjectRow row) {
-        if (!editor.tryRemoveThrough(row, row.last - 1)) {
+        WorkBudget work = editor.work();
+        if (row.keepFrom > 0 && editor.oldestRunOf(row).firstOf(row.subject) < row.keepFrom) {
+            work = stream.backlogWork(); // the sweep has yet to finish an earlier roll-up
+            work.grant(workPerMessage(editor.content()));
+        }
+        if (!editor.spending(work, () -> editor.tryRemoveThrough(row, row.last - 1))) {
             row.keepFrom = row.last;
             stream.sweepLater(editor.oldestRunOf(row).first(), row.last);
         }
     }
 
+    /** The new message replaces one. Any further excess is the backlog of a lowered limit. */
     private void limitSubject(SubjectRow row, long messagesMax) {
-        while (row.messages > messagesMax && editor.work().isLeft()) {
+        if (row.messages > messagesMax && editor.work().isLeft()) {
             editor.tryRemoveOldest(row, row.last);
         }
-        if (row.messages > messagesMax) {
+        if (row.messages > messagesMax && !editor.spending(stream.backlogWork(), () -> tryTrim(row, messagesMax))) {
             row.keepFrom = messagesMax == 1 ? row.last : row.keepFrom;
             stream.sweepLater(editor.oldestRunOf(row).first(), row.last);
         }
+    }
+
+    private boolean tryTrim(SubjectRow row, long messagesMax) {
+        while (row.messages > messagesMax && editor.work().isLeft()) {
+            editor.tryRemoveOldest(row, row.last);
+        }
+        return row.messages <= messagesMax;
     }
 
     private void addException(int index, long duplicateOf, @Nullable ApiError error) {

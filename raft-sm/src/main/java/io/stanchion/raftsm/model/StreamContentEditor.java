@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,12 @@ final class StreamContentEditor {
 
     private final Stream stream;
     private final StreamRowCache index;
-    private final WorkBudget work;
     private final Cause cause;
     private final boolean hasCounters;
     private final EffectCollector out;
+    private final long messagesBefore;
+    private final long bytesBefore;
+    private WorkBudget work;
     private StreamContent content;
     private ZoneEditor zones;
 
@@ -123,6 +126,8 @@ final class StreamContentEditor {
         hasCounters = stream.hasCounters();
         this.out = out;
         this.content = content;
+        messagesBefore = content.messages;
+        bytesBefore = content.bytes;
         index = content.index;
         zones = new ZoneEditor(content);
         timestampNanos = stream.channel().messages().nextTimestamp(out.timeNanos());
@@ -134,6 +139,25 @@ final class StreamContentEditor {
 
     WorkBudget work() {
         return work;
+    }
+
+    /** Runs a task whose changes spend another budget, and returns its result. */
+    boolean spending(WorkBudget other, BooleanSupplier task) {
+        WorkBudget own = work;
+        work = other;
+        boolean result = task.getAsBoolean();
+        work = own;
+        return result;
+    }
+
+    /** The number of messages when this editor was created. */
+    long messagesBefore() {
+        return messagesBefore;
+    }
+
+    /** The size of the messages when this editor was created. */
+    long bytesBefore() {
+        return bytesBefore;
     }
 
     /** The row of a subject; null if it has no messages. */
@@ -492,13 +516,13 @@ final class StreamContentEditor {
     /** Drops the zones that end at this sequence or before, as far as the work allows. Their runs become {@link PurgedRuns}. */
     void truncate(long last) {
         finish();
-        long bytesBefore = content.bytes;
+        long formerBytes = content.bytes;
         long dropped = zones.dropThrough(last, work);
         if (dropped == 0) {
             return;
         }
         // The oldest messages are offloaded first.
-        content.offloadedBytes = Math.max(0, content.offloadedBytes - (bytesBefore - content.bytes));
+        content.offloadedBytes = Math.max(0, content.offloadedBytes - (formerBytes - content.bytes));
         if (content.purged.isEmpty()) {
             content.purged.from = content.firstRun;
         }

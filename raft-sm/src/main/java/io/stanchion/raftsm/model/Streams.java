@@ -49,6 +49,9 @@ public final class Streams {
     /** Further accounts wait for the next tick, which follows at once. */
     private static final int TICK_ACCOUNTS_MAX = 16;
 
+    /** Each batch may spend this fraction of a share, however few messages it has. So it must be far below a gateway's window of apply time. */
+    private static final int BACKLOG_PARTS = 16;
+
     /** Bounds memory and time. More subjects are treated like {@code >}. Apply decides by it, because it limits the steps of a comparison. */
     private static final int INDEXED_SUBJECTS_MAX = 8;
 
@@ -74,6 +77,7 @@ public final class Streams {
     private final Map<String, WorkBudget> askingWork = new TreeMap<>();
     private final Map<String, WorkBudget> counterWork = new TreeMap<>();
     private final Map<String, WorkBudget> subjectCountWork = new TreeMap<>();
+    private final Map<String, WorkBudget> backlogWork = new TreeMap<>();
     private long overheadBytes;
 
     private record Name(String account, String name) implements Comparable<Name> {
@@ -233,6 +237,11 @@ public final class Streams {
         return shareOf(account, subjectCountWork);
     }
 
+    /** How much the publishes of an account in the present batch may still remove of what is left to ticks. */
+    WorkBudget backlogWork(String account) {
+        return backlogWork.computeIfAbsent(account, first -> WorkBudget.ofShare(BACKLOG_PARTS));
+    }
+
     private static WorkBudget shareOf(String account, Map<String, WorkBudget> shares) {
         return shares.computeIfAbsent(account, first -> WorkBudget.ofShare(1));
     }
@@ -253,6 +262,7 @@ public final class Streams {
         askingWork.clear();
         counterWork.clear();
         subjectCountWork.clear();
+        backlogWork.clear();
         work.clear();
     }
 

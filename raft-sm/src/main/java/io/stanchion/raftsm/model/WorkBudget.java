@@ -55,6 +55,11 @@ public final class WorkBudget {
         return new WorkBudget(ENTRY_ROWS * ROW / parts, true);
     }
 
+    /** For a task that the messages of one command pay for. */
+    static WorkBudget ofCommand(long work) {
+        return new WorkBudget(work, true);
+    }
+
     /** For a reader that blocks apply. */
     public static WorkBudget step() {
         return new WorkBudget(STEP_ROWS * ROW);
