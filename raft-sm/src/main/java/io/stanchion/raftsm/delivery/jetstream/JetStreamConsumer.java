@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.fair.QueryBacklog;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.proto.command.ConsumerProgress;
@@ -30,16 +29,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's state of one JetStream consumer. It takes the requests of its clients, and decides when it needs a turn. Owned by the leader's thread. */
-final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener, PriorityGroup.Load {
+final class JetStreamConsumer
+        implements PullMember.Demand, MatchCursor.Listener, PriorityGroup.Load, WaitingQueries.Source {
     /** The next leader flags as many messages as are reserved. A consumer that is faster gets a larger reservation from its rate. */
     private static final long RESERVED_FOR_DEMAND_MAX = 4_096;
 
     private static final long DELETE_RETRY_NANOS = 1_000_000_000L;
-
-    /** A query that may get an estimate waits this long for the count. Clients usually wait five seconds. */
-    private static final long ESTIMATE_NANOS = 2_000_000_000L;
-
-    private static final long QUERY_POLL_NANOS = 250_000_000L;
 
     /** Any consumer of any account may free the memory that this one waits for. */
     private static final long MEMORY_RETRY_NANOS = 1_000_000_000L;
@@ -66,16 +61,13 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
     private final DeliveryPacer pacer;
     private final MessageSender sender;
     private final ConsumerPrefetch prefetch;
+    private final WaitingQueries queries;
 
     /** Null without order per key. */
     private final @Nullable KeyOrder order;
 
     private JetStreamMemberState state;
 
-    /** Queries that wait for the count of the cursor. The gateways limit their number. */
-    private List<WaitingQuery> awaitingCount = new ArrayList<>(0);
-
-    private long queryPollNanos = Long.MAX_VALUE;
     private boolean wasPulled;
     private boolean wasEstimated;
 
@@ -104,15 +96,6 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** The position from which this leader has used the present filter. */
     private long filteredSince;
-
-    /** @param keepsAlive a client uses a new consumer only after the reply, so the wait is no inactivity */
-    private record WaitingQuery(
-            Query query,
-            long sinceNanos,
-            boolean keepsAlive,
-            BooleanSupplier isAwaited,
-            Consumer<ConsumerInfo> onInfo,
-            Runnable onEnded) {}
 
     JetStreamConsumer(
             PullMember member,
@@ -153,6 +136,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         order = state.config().getOrderKeyCount() == 0 ? null : new KeyOrder(member, state, sink, parts, term);
         sender = new MessageSender(member, state, sink, parts, order, isCreated);
         prefetch = new ConsumerPrefetch(member, sink, sender, parts);
+        queries = new WaitingQueries(cursor, prefetch, this);
         acknowledgedNanos = state.record().getProgress().getAcknowledgedNanos();
         unacknowledgedSinceNanos =
                 Math.max(acknowledgedNanos, state.record().getProgress().getDeliveredNanos());
@@ -294,7 +278,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         prefetch.recall(logNanos.getAsLong());
         cursor.close();
         receivers.close();
-        takeQueries().forEach(cursor.window().isCounted() ? this::answer : waiting -> waiting.onEnded.run());
+        queries.close();
         retryDeferredAcks();
         member.leave();
         sink.cancel(member.id());
@@ -302,7 +286,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
 
     /** Unlike {@link #close}, this leaves the consumer in the log, so its clients must not be told of a deletion. */
     void onSuspended() {
-        takeQueries().forEach(waiting -> waiting.onEnded.run());
+        queries.endAll();
         cursor.close();
         endRequests();
         prefetch.recall(logNanos.getAsLong());
@@ -500,9 +484,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
      */
     void query(Query query, BooleanSupplier isAwaited, Consumer<ConsumerInfo> onInfo, Runnable onEnded) {
         long now = logNanos.getAsLong();
-        queryPollNanos = awaitingCount.isEmpty() ? now + QUERY_POLL_NANOS : queryPollNanos;
         boolean keepsAlive = isNew && query.hasConsumerInfo() && !receivers.isActive();
-        awaitingCount.add(new WaitingQuery(query, now, keepsAlive, isAwaited, onInfo, onEnded));
+        queries.add(query, now, keepsAlive, isAwaited, onInfo, onEnded);
         prefetch.recall(logNanos.getAsLong());
         onChanged();
     }
@@ -627,8 +610,8 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         }
         redeliveries.expire(now);
         deadLetters.onTimer(now);
-        if (now >= queryPollNanos || (!awaitingCount.isEmpty() && now >= inactiveNanos())) {
-            pollQueries(now);
+        if (now >= queries.nextTimer() || (!queries.isEmpty() && now >= inactiveNanos())) {
+            queries.poll(now);
         }
         if (now >= stallNanos()) {
             reportedStall = unacknowledgedSinceNanos;
@@ -700,9 +683,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         if (order != null) {
             order.update(now);
         }
-        if (!awaitingCount.isEmpty() && !prefetch.isActive()) {
-            answerQueries();
-        }
+        queries.answerIfCounted();
         if (!deferredAcks.isEmpty() && !prefetch.isActive()) {
             sink.armTimer(member.id(), 0); // not at once: the caller may be the dispatcher
             return;
@@ -717,7 +698,7 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         timer = Math.min(timer, prefetch.nextTimer());
         timer = Math.min(timer, order == null ? Long.MAX_VALUE : order.nextTimer());
         timer = Math.min(timer, deadLetters.nextTimer());
-        timer = Math.min(timer, queryPollNanos);
+        timer = Math.min(timer, queries.nextTimer());
         timer = Math.min(timer, stallNanos());
         timer = Math.min(
                 timer, receivers.isActive() && isPendingMemoryFull() ? now + MEMORY_RETRY_NANOS : Long.MAX_VALUE);
@@ -726,53 +707,26 @@ final class JetStreamConsumer implements PullMember.Demand, MatchCursor.Listener
         sink.armTimer(member.id(), receivers.isActive() ? timer : Math.min(timer, inactiveNanos()));
     }
 
-    private void answerQueries() {
-        cursor.requireCount();
-        if (cursor.window().isCounted()) {
-            awaitingCount.forEach(this::answer); // after an exception, the suspension ends the rest
-            takeQueries();
-            queryPollNanos = Long.MAX_VALUE;
-        }
-    }
-
-    private List<WaitingQuery> takeQueries() {
-        List<WaitingQuery> taken = awaitingCount;
-        awaitingCount = new ArrayList<>(0); // a list never shrinks
-        return taken;
-    }
-
-    private void answer(WaitingQuery waiting) {
-        waiting.onInfo.accept(waiting.query.getConsumerInfo().getAsCreated() && asCreated != null ? asCreated : info());
+    @Override
+    public ConsumerInfo answer(Query query) {
+        return query.getConsumerInfo().getAsCreated() && asCreated != null ? asCreated : info();
     }
 
     /** If a consumer is durable or has had a pull, its count continues without a caller, so that a client that times out and asks again finally gets an answer. */
-    private void pollQueries(long nowNanos) {
-        awaitingCount.removeIf(waiting -> !waiting.isAwaited.getAsBoolean());
-        // One more poll follows an estimate, because its caller may have gone.
-        queryPollNanos = awaitingCount.isEmpty() ? Long.MAX_VALUE : nowNanos + QUERY_POLL_NANOS;
-        if (awaitingCount.isEmpty()
-                && !wasPulled
-                && !receivers.isActive()
-                && state.config().getDurableName().isEmpty()) {
-            cursor.cancelScan();
-        }
-        for (WaitingQuery waiting : takeQueries()) {
-            long waited = nowNanos - waiting.sinceNanos;
-            if (waiting.keepsAlive && (cursor.isScanning() || waited < QueryBacklog.WAIT_NANOS_MAX)) {
-                activeNanos = nowNanos;
-            }
-            if (waiting.query.getMayEstimate()
-                    && waited >= ESTIMATE_NANOS
-                    && !cursor.window().isCounted()
-                    && !prefetch.isActive()) {
-                waiting.onInfo.accept(estimate());
-            } else {
-                awaitingCount.add(waiting);
-            }
-        }
+    @Override
+    public boolean keepsCounting() {
+        return wasPulled
+                || receivers.isActive()
+                || !state.config().getDurableName().isEmpty();
     }
 
-    private ConsumerInfo estimate() {
+    @Override
+    public void keepAlive(long nowNanos) {
+        activeNanos = nowNanos;
+    }
+
+    @Override
+    public ConsumerInfo estimate() {
         sink.limitCounters(state.account())
                 .record(
                         Limit.PENDING_COUNT,
