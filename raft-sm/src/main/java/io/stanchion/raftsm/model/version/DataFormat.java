@@ -9,7 +9,7 @@ package io.stanchion.raftsm.model.version;
  * changes wait for a {@link FeatureLevel}, so that released data stays readable.
  */
 public final class DataFormat {
-    public static final int VERSION = 7;
+    public static final int VERSION = 8;
 
     private DataFormat() {}
 
