@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 record Build(String name, Path launcher, Path jars) {
     /** The commit from which the suite upgrades. CONTRIBUTING.md says when it may move forward. */
-    private static final String BASELINE = "b775918353f1f05380ea4e6500020855c821237c";
+    private static final String BASELINE = "a3533f488ddc949accdf1fd40fa99eed7fa0c39c";
 
     /** The build may have to download the dependencies of its time. */
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
