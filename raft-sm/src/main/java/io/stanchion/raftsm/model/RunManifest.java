@@ -37,15 +37,15 @@ final class RunManifest extends IndexRow {
 
     private final long first;
     private final long timestampNanos;
-    private final List<ByteString> subjects = new ArrayList<>(1);
+    private final List<ByteString> subjects;
     private final BitSet stored = new BitSet();
-    private byte[] subjectOf = new byte[1];
-    private int[] sizes = new int[1];
+    private byte[] subjectOf;
+    private int[] sizes;
 
     /** For each subject, the number of its messages, and an offset before which it has none. */
-    private int[] counts = new int[1];
+    private int[] counts;
 
-    private int[] starts = new int[1];
+    private int[] starts;
 
     private int subjectBytes;
     private int length;
@@ -58,6 +58,11 @@ final class RunManifest extends IndexRow {
         super(space, key(space, first));
         this.first = first;
         this.timestampNanos = timestampNanos;
+        subjects = new ArrayList<>(1);
+        subjectOf = new byte[1];
+        sizes = new int[1];
+        counts = new int[1];
+        starts = new int[1];
     }
 
     RunManifest(IndexSpace space, IndexKey key, IndexRowReader value) {
@@ -66,8 +71,12 @@ final class RunManifest extends IndexRow {
         timestampNanos = value.number();
         int fullLength = value.smallNumber();
         long written = value.number();
+        int subjectsMax = Math.min(fullLength, SUBJECTS_MAX);
+        subjects = new ArrayList<>(subjectsMax);
         subjectOf = new byte[fullLength];
         sizes = new int[fullLength];
+        counts = new int[subjectsMax];
+        starts = new int[subjectsMax];
         while (value.hasMore()) {
             length += value.smallNumber();
             int count = value.smallNumber();
@@ -156,8 +165,11 @@ final class RunManifest extends IndexRow {
     }
 
     /** The first stored message of a subject that has one here. */
-    long firstOf(ByteString subject) {
-        int number = subjects.indexOf(subject);
+    long firstOf(SubjectRow subject) {
+        if (subject.messages == 1) {
+            return subject.last; // as in most buckets; saves comparing the subjects
+        }
+        int number = subjects.indexOf(subject.subject);
         int offset = stored.nextSetBit(starts[number]);
         while (subjectOf[offset] != number) {
             offset = stored.nextSetBit(offset + 1);

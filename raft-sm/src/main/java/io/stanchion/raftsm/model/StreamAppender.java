@@ -412,7 +412,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
                 return full;
             }
             RunManifest run = editor.oldestRunOf(row);
-            freedBytes = run.sizeAt(run.firstOf(row.subject));
+            freedBytes = run.sizeAt(run.firstOf(row));
         } else if (config.getMaxMsgs() > 0 && content.messages >= config.getMaxMsgs()) {
             return JetStreamError.MAX_MESSAGES_EXCEEDED.toProto();
         }
@@ -474,7 +474,7 @@ sealed class StreamAppender permits ChannelStreamAppender {
 
     private void rollUp(SubjectRow row) {
         WorkBudget work = editor.work();
-        if (row.keepFrom > 0 && editor.oldestRunOf(row).firstOf(row.subject) < row.keepFrom) {
+        if (row.keepFrom > 0 && editor.oldestRunOf(row).firstOf(row) < row.keepFrom) {
             work = stream.backlogWork(); // the sweep has yet to finish an earlier roll-up
             work.grant(workPerMessage(editor.content()));
         }

@@ -454,7 +454,7 @@ final class StreamContentEditor {
     /** Removes the oldest message of a subject, unless it is after {@code last}. Returns whether it did. */
     boolean tryRemoveOldest(SubjectRow subject, long last) {
         RunManifest run = oldestRunOf(subject);
-        long oldest = run.firstOf(subject.subject);
+        long oldest = run.firstOf(subject);
         if (oldest <= last) {
             if (oldest < content.first && run != lastPurgedRun) {
                 work.spend(WorkBudget.ROW);
@@ -470,7 +470,7 @@ final class StreamContentEditor {
         while (subject.messages > 0 && content.hasMessages(subject)) {
             RunManifest run = run(
                     content.postings.pageWithCeiling(subject, content.firstRun).ceiling(content.firstRun));
-            long oldest = run.firstOf(subject.subject);
+            long oldest = run.firstOf(subject);
             if (oldest > last || !work.isLeft()) {
                 return oldest > last;
             }
