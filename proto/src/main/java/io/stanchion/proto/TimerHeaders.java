@@ -27,6 +27,9 @@ public final class TimerHeaders {
     /** The value of {@link #SCHEDULE_NEXT} that deletes the schedule. */
     public static final String PURGE = "purge";
 
+    /** Begins the value of {@link #SCHEDULE} for a schedule that fires once. */
+    public static final String AT = "@at ";
+
     /** The TTL of a message that also outlives {@code max_age}. */
     public static final long NEVER = -1;
 
@@ -87,6 +90,11 @@ public final class TimerHeaders {
                 ? 0
                 : GoDuration.parseNanos(text).orElse(0);
         return nanos < TimeUnit.SECONDS.toNanos(1) ? INVALID : nanos;
+    }
+
+    /** The time of a schedule that fires once, in Unix nanoseconds; {@link #INVALID} for any other value of {@link #SCHEDULE}. */
+    public static long parseAt(String pattern) {
+        return pattern.startsWith(AT) ? parseTime(pattern.substring(AT.length())) : INVALID;
     }
 
     /** Returns Unix nanoseconds as {@link #nanosOf} does; {@link #INVALID} unless the text is in RFC 3339 format. */

@@ -25,7 +25,6 @@ public final class MessageSchedule {
 
     private static final String TIME_ZONE = "Nats-Schedule-Time-Zone";
     private static final String TTL = "Nats-Schedule-TTL";
-    private static final String AT = "@at ";
     private static final String EVERY = "@every ";
     private static final Set<String> ZONES = ZoneId.getAvailableZoneIds();
 
@@ -48,7 +47,7 @@ public final class MessageSchedule {
     MessageSchedule(ByteString subject, HeaderBlock headers) throws ApiException {
         this.subject = subject;
         times = parseTimes(headers);
-        repeats = !headers.text(TimerHeaders.SCHEDULE).startsWith(AT);
+        repeats = !headers.text(TimerHeaders.SCHEDULE).startsWith(TimerHeaders.AT);
         ttl = headers.text(TTL);
         refuseIf(TimerHeaders.ttlSeconds(headers, TTL) == TimerHeaders.INVALID, JetStreamError.SCHEDULE_TTL_INVALID);
         String rollup = headers.text("Nats-Schedule-Rollup");
@@ -84,8 +83,8 @@ public final class MessageSchedule {
         boolean hasZone = headers.has(TIME_ZONE);
         ZoneId zone = hasZone ? zoneOf(headers.text(TIME_ZONE)) : ZoneOffset.UTC;
         String pattern = headers.text(TimerHeaders.SCHEDULE);
-        if (pattern.startsWith(AT)) {
-            long time = TimerHeaders.parseTime(pattern.substring(AT.length()));
+        if (pattern.startsWith(TimerHeaders.AT)) {
+            long time = TimerHeaders.parseAt(pattern);
             refuseIf(hasZone || time == TimerHeaders.INVALID, JetStreamError.SCHEDULE_PATTERN_INVALID);
             return after -> time;
         } else if (pattern.startsWith(EVERY)) {

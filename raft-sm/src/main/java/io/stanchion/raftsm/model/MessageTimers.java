@@ -67,7 +67,7 @@ final class MessageTimers {
         /** 0 unless the message is a schedule that has not ended. */
         long dueNanos;
 
-        /** Until the leader has computed the first time of a schedule, the schedule is due at the time of its message. */
+        /** Until the first time of a schedule is known, the schedule is due at the time of its message. */
         boolean isPlanned;
 
         /** When {@link #dueNanos} was set. */
@@ -295,12 +295,17 @@ final class MessageTimers {
         return timer;
     }
 
-    /** The subject must have no schedule. */
-    void beginSchedule(Timer timer, SubjectRow subject, long storedNanos) {
+    /**
+     * The subject must have no schedule.
+     *
+     * @param firstNanos when the schedule fires first; unless that is after {@code storedNanos}, the leader evaluates the schedule at once
+     */
+    void beginSchedule(Timer timer, SubjectRow subject, long storedNanos, long firstNanos) {
         subject.schedule = timer.sequence;
         index.changed(subject);
+        timer.isPlanned = firstNanos > storedNanos;
         timer.plannedNanos = storedNanos;
-        setDue(timer, storedNanos);
+        setDue(timer, Math.max(storedNanos, firstNanos));
     }
 
     void reschedule(Timer schedule, long nextNanos, long nowNanos) {

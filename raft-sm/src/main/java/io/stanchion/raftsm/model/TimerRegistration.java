@@ -49,8 +49,8 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
         long expiryNanos =
                 config.getAllowMsgTtl() ? expiryOf(TimerHeaders.ttlSecondsIn(headers, config), storedNanos) : 0;
         boolean isMarker = config.getAllowMsgTtl() && TimerHeaders.isMarker(headers);
-        boolean isSchedule = config.getAllowMsgSchedules()
-                && !headers.value(TimerHeaders.SCHEDULE).isEmpty();
+        String pattern = config.getAllowMsgSchedules() ? headers.text(TimerHeaders.SCHEDULE) : "";
+        boolean isSchedule = !pattern.isEmpty();
         if (config.getAllowMsgSchedules()) {
             ByteString scheduler = headers.value(TimerHeaders.SCHEDULER);
             if (isSchedule || scheduler.isEmpty()) {
@@ -63,7 +63,7 @@ record TimerRegistration(Stream stream, StreamContentEditor editor) {
         if (expiryNanos != 0 || isMarker || isSchedule) {
             Timer timer = timers().add(subject.last, subject.runs.last(), storedNanos, expiryNanos, isMarker);
             if (isSchedule) {
-                timers().beginSchedule(timer, subject, storedNanos);
+                timers().beginSchedule(timer, subject, storedNanos, TimerHeaders.parseAt(pattern));
             }
         }
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -99,6 +100,17 @@ class MessageTimersCostTest {
         assertThat(store.indexReads() - readsBefore).isLessThan(messages * 5 / 4);
         assertThat(rowsWritten).isLessThan(messages * 5 / 4);
         assertThat(store.indexSeeks()).isLessThan(messages / 20);
+    }
+
+    @Test
+    void shouldNotNeedTheLeaderBeforeTheTimeOfAScheduleThatFiresOnce() {
+        apply(StreamCommands.create(StreamCommands.config().setAllowMsgSchedules(true)));
+        publish(1, i -> "Nats-Schedule: @at 1970-01-01T01:00:00Z");
+
+        nowNanos = HOUR - 1;
+        assertThat(nextStep()).isNull();
+        nowNanos = HOUR;
+        assertThat(nextStep().schedules()).containsExactly(new ScheduleStep.Due(1, HOUR, true));
     }
 
     private @Nullable ScheduleStep nextStep() {
