@@ -215,6 +215,20 @@ public final class Link {
         execute(() -> input.resume(LinkInput.Pause.DIALECT));
     }
 
+    /** Runs the next step of the handshake when the condition has completed. Input waits for that step. */
+    public void continueAfter(CompletableFuture<Void> condition, Runnable step) {
+        assert loopContext.inEventLoop();
+        if (condition.isDone()) {
+            step.run();
+            return;
+        }
+        input.pause(LinkInput.Pause.CONDITION);
+        var unused = condition.thenRun(() -> execute(() -> {
+            step.run();
+            input.resume(LinkInput.Pause.CONDITION);
+        }));
+    }
+
     /** Checks a password, token or NKey, slow ones on another thread. Refuses the link if they are wrong. Input waits for the result. */
     public void authenticate(Authenticator authenticator, Credentials shown, String nonce, Consumer<User> onAccepted) {
         assert loopContext.inEventLoop();

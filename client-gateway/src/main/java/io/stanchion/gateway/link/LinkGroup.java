@@ -2,7 +2,15 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.router.HopKind;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The links of all nodes that lead to the same clients.
@@ -12,10 +20,14 @@ import java.util.UUID;
  */
 public record LinkGroup(String name, boolean hasServingNode) {
     private static final int LENGTH_MAX = 160;
-    private static final String DIALLING_HUBS = "hubs that dial account ";
+    private static final int PART_LENGTH_MAX = 80;
+    private static final String DIALLING_HUB = "dialling hub ";
+
+    /** Leaves room for the links of the configuration, in the log's assignments and in the {@link NodeMetadata}. */
+    public static final int DIALLING_HUBS_MAX = 768;
 
     /**
-     * All hubs of one account form one group. Different URLs may lead to the same hub, and two serving nodes would store its publishes twice.
+     * All hubs that one account dials form one group. Different URLs may lead to the same hub, and two serving nodes would store its publishes twice.
      *
      * @param peer see {@link LinkServingCoordinator#open}
      */
@@ -29,23 +41,65 @@ public record LinkGroup(String name, boolean hasServingNode) {
         };
     }
 
-    /** Any user can open such links, so they must not affect the hubs of the configuration. */
-    public static LinkGroup ofDiallingHubs(String account) {
-        return new LinkGroup(shortened(DIALLING_HUBS + account), true);
+    /**
+     * The links of one hub that dials. Any user can open such links and claim any name, so each user has groups of its own. The name is a path:
+     * our account, the user, and the hub's cluster and account.
+     */
+    public static LinkGroup ofDiallingHub(String account, String user, String cluster, String remoteAccount) {
+        String path = Stream.of(account, user, cluster, remoteAccount)
+                .map(part -> shortened(part.replace("%", "%25").replace("/", "%2F"), PART_LENGTH_MAX))
+                .collect(Collectors.joining("/"));
+        return new LinkGroup(DIALLING_HUB + path, true);
     }
 
-    /** Whether a node with more of these links is a better leader. A user must not be able to move the leadership. */
-    public boolean attractsLeader() {
-        return !name.startsWith(DIALLING_HUBS);
+    /** Whether a user has opened these links. They must not affect other groups, or move the leadership. */
+    public boolean isOfDiallingHub() {
+        return name.startsWith(DIALLING_HUB);
+    }
+
+    /** The name of a hub that dials, without the user. */
+    String claimedName() {
+        return name.replaceFirst("/[^/]*/", "/");
+    }
+
+    /**
+     * Returns the groups without the dialling hubs beyond {@link #DIALLING_HUBS_MAX}. Accounts take turns, and so do the users of an account. So
+     * a user with many hubs displaces no other user.
+     */
+    public static Set<LinkGroup> withinLimit(Set<LinkGroup> groups) {
+        if (groups.size() <= DIALLING_HUBS_MAX) {
+            return groups;
+        }
+        List<LinkGroup> hubs = groups.stream()
+                .filter(LinkGroup::isOfDiallingHub)
+                .sorted(Comparator.comparing(LinkGroup::name))
+                .toList();
+        Set<LinkGroup> kept = new HashSet<>(groups);
+        inTurns(inTurns(hubs, 2), 1).stream().skip(DIALLING_HUBS_MAX).forEach(kept::remove);
+        return kept;
+    }
+
+    /** Orders the hubs so that the first of each owner come first. The owner is this many parts of the name. */
+    private static List<LinkGroup> inTurns(List<LinkGroup> hubs, int parts) {
+        Map<List<String>, Integer> counts = new HashMap<>();
+        Map<LinkGroup, Integer> turns = new HashMap<>();
+        for (LinkGroup hub : hubs) {
+            turns.put(hub, counts.merge(List.of(hub.name.split("/", -1)).subList(0, parts), 1, Integer::sum));
+        }
+        return hubs.stream().sorted(Comparator.comparing(turns::get)).toList();
     }
 
     /** Replaces the end of a long name by a hash. */
     static String shortened(String name) {
-        if (name.length() <= LENGTH_MAX) {
+        return shortened(name, LENGTH_MAX);
+    }
+
+    private static String shortened(String name, int lengthMax) {
+        if (name.length() <= lengthMax) {
             return name;
         }
         String hash =
                 UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
-        return name.substring(0, LENGTH_MAX - hash.length()) + hash;
+        return name.substring(0, lengthMax - hash.length()) + hash;
     }
 }

@@ -76,6 +76,8 @@ final class LinkInput implements LinkSink {
 
     enum Pause {
         DIALECT,
+        /** See {@link Link#continueAfter}. */
+        CONDITION,
         LARGE_MEMORY,
         LARGE_TRANSFER,
         /** The {@link ResumableJob} waits for its turn, or for a backlog. */

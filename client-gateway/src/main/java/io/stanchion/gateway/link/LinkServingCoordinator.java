@@ -2,13 +2,11 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.HopKind;
-import io.stanchion.gateway.link.status.LinkIdentity;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,9 +23,6 @@ import java.util.function.ToLongFunction;
 public final class LinkServingCoordinator {
     private static final long POLL_MILLIS = 100;
 
-    /** One more user outweighs any number of hubs, because a user can claim many cluster names. */
-    private static final int USER_WEIGHT = 1_024;
-
     private final Timers timers;
     private final AtomicBoolean isPolling = new AtomicBoolean();
     private final AtomicLong refusalBytes = new AtomicLong();
@@ -40,6 +35,7 @@ public final class LinkServingCoordinator {
     private final DuplicateServerDetector rivals;
     private final LostAckRecovery lostAcks;
     private final ReversedLinkGuard reversedLinks;
+    private final HubLinkLoans loans;
     private volatile ToLongFunction<String> epochs = name -> 0;
     private volatile BooleanSupplier mayBeReplaced = () -> false;
 
@@ -52,7 +48,12 @@ public final class LinkServingCoordinator {
         this.timers = timers;
         this.rivals = new DuplicateServerDetector(links, facts);
         this.lostAcks = new LostAckRecovery(links, facts);
-        this.reversedLinks = new ReversedLinkGuard(links, facts, group -> epochOf(group) != 0);
+        this.reversedLinks = new ReversedLinkGuard(links, facts);
+        this.loans = new HubLinkLoans(outbound, facts);
+        var unused = facts.listen(NodeMetadata.Topic.OFFERED_LINK, this::startPolling);
+        if (!facts.ofOthers(NodeMetadata.Topic.OFFERED_LINK).isEmpty()) {
+            startPolling();
+        }
     }
 
     /**
@@ -62,19 +63,32 @@ public final class LinkServingCoordinator {
      * @param serverName of the other server
      */
     public LinkServingState open(Link link, HopKind kind, String peer, String serverName) {
-        LinkGroup group = kind == HopKind.HUB && !link.isDialled()
-                ? LinkGroup.ofDiallingHubs(peer)
-                : LinkGroup.of(kind, peer.isEmpty() ? serverName : peer);
+        return open(link, kind, LinkGroup.of(kind, peer.isEmpty() ? serverName : peer), serverName);
+    }
+
+    /** The same with a given group, for a hub that dials. */
+    public LinkServingState open(Link link, HopKind kind, LinkGroup group, String serverName) {
         LinkServingState served = new LinkServingState(this, link, kind, group, serverName, clusterNanos.getAsLong());
         link.reportStreaming(() -> served.state().name().toLowerCase(Locale.ROOT));
         links.add(served);
         if (group.hasServingNode() || (kind == HopKind.SUPER_CLUSTER && link.isDialled())) {
             outbound.add(served);
         }
-        if (!isPolling.getAndSet(true)) { // a node that never has a link never polls
+        startPolling();
+        return served;
+    }
+
+    /** A node never polls if it neither has a link nor can borrow one. */
+    private void startPolling() {
+        if (!isPolling.getAndSet(true)) {
             timers.schedule(0, this::poll);
         }
-        return served;
+    }
+
+    /** To be called before a hub that dials is admitted. The result completes when the node no longer uses another node's link to that hub. */
+    public CompletableFuture<Void> prepareForHub(Link link, LinkGroup hub) {
+        startPolling();
+        return loans.replaceWith(link, hub);
     }
 
     private void poll() {
@@ -82,6 +96,7 @@ public final class LinkServingCoordinator {
         rivals.poll();
         lostAcks.poll();
         reversedLinks.poll();
+        loans.poll();
     }
 
     void onClosed(LinkServingState link) {
@@ -106,36 +121,14 @@ public final class LinkServingCoordinator {
     }
 
     /**
-     * The number of open links in each group to which every node needs links of its own: hubs, routes and other clusters. For hubs that
-     * dial, a score.
+     * The number of open links in each group to which every node needs links of its own: hubs, routes and other clusters. A hub that
+     * dials sends its messages on each of its links, so a node with one link counts 2, and a node with several counts 1.
      */
     public Map<LinkGroup, Integer> reach() {
         Map<LinkGroup, Integer> counts = new HashMap<>();
-        Map<LinkGroup, List<LinkIdentity>> diallingHubs = new HashMap<>();
-        for (LinkServingState link : outbound) {
-            if (link.isOfDiallingHub()) {
-                diallingHubs
-                        .computeIfAbsent(link.group(), group -> new ArrayList<>())
-                        .add(link.link().identity());
-            } else {
-                counts.merge(link.group(), 1, Integer::sum);
-            }
-        }
-        diallingHubs.forEach((group, hubs) -> counts.put(group, score(hubs)));
+        outbound.forEach(link -> counts.merge(link.group(), 1, Integer::sum));
+        counts.replaceAll((group, count) -> group.isOfDiallingHub() ? (count == 1 ? 2 : 1) : count);
         return counts;
-    }
-
-    /** Users count first, and their clusters break ties. The lowest score displaces no serving node. */
-    private int score(List<LinkIdentity> hubs) {
-        if (reversedLinks.lacksServedHub(hubs.get(0).account(), hubs)) {
-            return 1;
-        }
-        long users = hubs.stream().map(LinkIdentity::user).distinct().count();
-        long clusters = hubs.stream()
-                .map(hub -> List.of(hub.user(), hub.cluster()))
-                .distinct()
-                .count();
-        return (int) ((users - 1) * USER_WEIGHT + Math.min(clusters, USER_WEIGHT));
     }
 
     long epochOf(LinkGroup group) {

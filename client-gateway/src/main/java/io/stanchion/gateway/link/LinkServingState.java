@@ -12,6 +12,7 @@ import io.stanchion.proto.Login;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -208,8 +209,13 @@ public final class LinkServingState {
         return (kind == HopKind.LEAF || kind == HopKind.HUB) && !link.isDialled();
     }
 
-    boolean isOfDiallingHub() {
-        return kind == HopKind.HUB && !link.isDialled();
+    /** See {@link AccountLink#lendTo}. Has no effect before {@link #attach}. */
+    void lendTo(Set<String> nodeIds) {
+        attachments.values().forEach(each -> each.accountLink.lendTo(nodeIds));
+    }
+
+    String id() {
+        return id;
     }
 
     String serverName() {

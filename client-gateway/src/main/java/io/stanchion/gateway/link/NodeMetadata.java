@@ -49,8 +49,14 @@ public final class NodeMetadata {
         SERVICE_PERIOD,
         /** The servers to which the node has dialled a link with {@code hub: true}. */
         DIALLED_SPOKE,
-        /** The hubs that have dialled the node, in the accounts in which it serves them. */
-        SERVED_HUB,
+        /** One link of each hub that has dialled the node. */
+        OFFERED_LINK,
+        /** The offered links of other nodes that the node uses. */
+        BORROWED_LINK,
+        /** An ID for each borrowed link that the node has just given back. */
+        RETURNED_LINK,
+        /** The returns of other nodes that the node has seen. */
+        CONFIRMED_RETURN,
         /** The IDs of the node's remotes with {@code hub: true}. */
         SPOKE_REMOTE,
         /** The other clusters that the node knows. */
@@ -86,6 +92,13 @@ public final class NodeMetadata {
     /** The values of one other node, sorted; none while it is not connected. */
     public synchronized Set<String> ofPeer(String nodeId, Topic topic) {
         return peers.getOrDefault(nodeId, Map.of()).getOrDefault(topic, Set.of());
+    }
+
+    /** The values of each other connected node, by its ID. */
+    public synchronized Map<String, Set<String>> byPeer(Topic topic) {
+        Map<String, Set<String>> values = new HashMap<>();
+        peers.keySet().forEach(nodeId -> values.put(nodeId, ofPeer(nodeId, topic)));
+        return values;
     }
 
     /** The values of this node and of the other connected nodes, sorted. */

@@ -15,8 +15,8 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.HopKind;
 import io.stanchion.gateway.link.LinkServingState.State;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
-import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.proto.Login;
+import io.stanchion.testkit.AuditLines;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,10 +29,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the requests of a link reach a service. The test plays the other server. */
 class LinkServingCoordinatorTest {
     private static final String DISCOVER = "discover";
+    private static final LinkGroup HUB = LinkGroup.ofDiallingHub("$G", "ann", "far", "$G");
 
     /** The payload of each request that the service has received, and its epoch. */
     private final Queue<String> served = new ConcurrentLinkedQueue<>();
@@ -108,18 +111,22 @@ class LinkServingCoordinatorTest {
     }
 
     private Peer connect(HopKind kind, String name, Login login) throws Exception {
+        return connect(kind, LinkGroup.of(kind, name), login);
+    }
+
+    private Peer connect(HopKind kind, LinkGroup group, Login login) throws Exception {
         node.hop = kind;
         RawPeer wire = node.logIn(listener, "{}");
         MinimalDialect dialect = node.nextAccepted();
         LinkAccountBinding binding = result(dialect.bound);
-        LinkServingState link = serving.open(dialect.link, kind, name, "far");
+        LinkServingState link = serving.open(dialect.link, kind, group, "far");
         LinkAsSender sender = link.attach(binding.accountLink(), login, Permissions.ALL);
         binding.setSender(sender);
         return new Peer(wire, dialect.link, link, sender);
     }
 
     private Peer connectHub() throws Exception {
-        return connect(HopKind.HUB, "$G", Login.ANONYMOUS);
+        return connect(HopKind.HUB, HUB, Login.ANONYMOUS);
     }
 
     @Test
@@ -178,7 +185,7 @@ class LinkServingCoordinatorTest {
         hub.sync();
         Object before = node.router.destination(inbox, null);
 
-        node.context.facts().setPeer("b", Map.of(Topic.SERVICE_PERIOD, List.of("link.4 hubs that dial account $G")));
+        node.context.facts().setPeer("b", Map.of(Topic.SERVICE_PERIOD, List.of("link.4 " + HUB.name())));
 
         await().untilAsserted(() ->
                 assertThat(node.router.destination(inbox, null)).isNotNull().isNotSameAs(before));
@@ -194,7 +201,7 @@ class LinkServingCoordinatorTest {
         await().untilAsserted(() -> assertThat(node.context.facts().ofAll(Topic.SERVICE_PERIOD))
                 .singleElement()
                 .asString()
-                .endsWith(".3 hubs that dial account $G"));
+                .endsWith(".3 " + HUB.name()));
 
         serving.assign(name -> 0);
         await().until(() -> node.context.facts().ofAll(Topic.SERVICE_PERIOD).isEmpty());
@@ -213,65 +220,109 @@ class LinkServingCoordinatorTest {
     }
 
     @Test
-    void shouldRankDiallingHubsByUsersAndThenByClusters() throws Exception {
-        LinkGroup group = LinkGroup.ofDiallingHubs("$G");
-        List<Peer> hubs = List.of(connectHub(), connectHub(), connectHub());
-        for (int i = 0; i < hubs.size(); i++) {
-            hubs.get(i).connection.identify(new LinkIdentity("1", "far", "far" + i, "$G", "ann", false));
-        }
-        assertThat(serving.reach()).containsEntry(group, 3);
-
-        for (Peer hub : hubs.subList(1, 3)) {
-            hub.connection.identify(new LinkIdentity("1", "far", "far", "$G", "bob", false));
-        }
-        assertThat(serving.reach().get(group)).isGreaterThan(3);
-    }
-
-    @Test
-    void shouldNotOutrankTheServingNodeWithoutAllOfItsHubs() throws Exception {
-        LinkGroup group = LinkGroup.ofDiallingHubs("$G");
-        LinkIdentity honest = new LinkIdentity("1", "far", "far", "$G", "ann", false);
+    void shouldServeOnlyTheHubThatIsAssigned() throws Exception {
         Peer hub = connectHub();
-        hub.connection.identify(honest);
-        NodeMetadata ofServingNode = new NodeMetadata();
-        new ReversedLinkGuard(Set.of(hub.link), ofServingNode, any -> true).poll();
-        connectHub().connection.identify(new LinkIdentity("1", "far", "other", "$G", "eve", false));
-        node.context.facts().setPeer("b", ofServingNode.own());
-        assertThat(serving.reach().get(group)).isGreaterThan(1);
+        Peer ofAnotherUser = connect(HopKind.HUB, LinkGroup.ofDiallingHub("$G", "eve", "far", "$G"), Login.ANONYMOUS);
 
-        hub.connection.identify(new LinkIdentity("1", "far", "far", "$G", "eve", false));
+        serving.assign(name -> name.equals(HUB.name()) ? 3 : 0);
 
-        assertThat(serving.reach()).containsEntry(group, 1);
+        assertThat(hub.sync()).containsExactly("LS+ " + DISCOVER);
+        assertThat(ofAnotherUser.sync()).isEmpty();
     }
 
     @Test
-    void shouldCountTheLinksOfOneHubOnce() throws Exception {
+    void shouldPreferANodeWithOneLinkOfAHubThatDials() throws Exception {
         connectHub();
+        int withOne = serving.reach().get(HUB);
         connectHub();
 
-        assertThat(serving.reach()).containsExactly(Map.entry(LinkGroup.ofDiallingHubs("$G"), 1));
+        assertThat(serving.reach().get(HUB)).isPositive().isLessThan(withOne);
     }
 
     @Test
-    void shouldCloseAHubThatStaysWithoutALinkToTheServingNode() throws Exception {
+    void shouldLendALinkUntilTheBorrowerReturnsIt() throws Exception {
+        NodeMetadata facts = node.context.facts();
+        Queue<String> toMesh = new ConcurrentLinkedQueue<>();
+        var unused = node.router.listen(
+                (pattern, group, login, origin, count) -> toMesh.add(pattern + " " + origin.node() + " " + count));
         Peer hub = connectHub();
-        Peer impostor = connectHub();
-        hub.connection.identify(new LinkIdentity("1", "far", "far", "$G", "ann", false));
-        impostor.connection.identify(new LinkIdentity("1", "far", "far", "$G", "eve", false));
-        NodeMetadata ofServingNode = new NodeMetadata();
-        new ReversedLinkGuard(Set.of(impostor.link), ofServingNode, group -> true).poll();
+        hub.wire.say("LS+ up");
+        await().until(() -> facts.ofAll(Topic.OFFERED_LINK).equals(Set.of(hub.link.id() + " " + HUB.name())));
+
+        facts.setPeer("b", Map.of(Topic.BORROWED_LINK, List.of(hub.link.id())));
+        await().until(() -> toMesh.contains("up b 1"));
+        facts.setPeer("b", Map.of(Topic.RETURNED_LINK, List.of("7")));
+        await().until(() -> facts.ofAll(Topic.CONFIRMED_RETURN).contains("7"));
+
+        assertThat(toMesh).containsExactly("up b 1", "up b 0");
+    }
+
+    @Test
+    void shouldBorrowOneLinkOfEachHubAndKeepItWhileItIsOffered() {
         NodeMetadata facts = new NodeMetadata();
-        facts.setPeer("b", ofServingNode.own());
-        ReversedLinkGuard guard = new ReversedLinkGuard(Set.of(hub.link, impostor.link), facts, group -> false);
+        HubLinkLoans loans = new HubLinkLoans(Set.of(), facts);
+        facts.setPeer("b", offer("2"));
+        loans.poll();
+        facts.setPeer("c", offer("1"));
+        loans.poll();
+        assertThat(facts.ofAll(Topic.BORROWED_LINK)).containsExactly("2");
 
-        for (int i = 0; i < 30; i++) {
-            guard.poll();
+        facts.setPeer("b", Map.of());
+        loans.poll();
+
+        assertThat(facts.ofAll(Topic.BORROWED_LINK)).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAdmitAnOwnLinkWhenTheLenderConfirmsTheReturnOrHangs(boolean confirms) throws Exception {
+        NodeMetadata facts = new NodeMetadata();
+        HubLinkLoans loans = new HubLinkLoans(Set.of(), facts);
+        Link own = connectHub().connection;
+        facts.setPeer("b", offer("1"));
+        loans.poll();
+        assertThat(loans.replaceWith(connectHub().connection, LinkGroup.ofDiallingHub("$G", "eve", "far", "$G")))
+                .isDone();
+        assertThat(facts.ofAll(Topic.BORROWED_LINK)).containsExactly("1");
+
+        CompletableFuture<Void> admission = loans.replaceWith(own, HUB);
+        loans.poll();
+        assertThat(admission).isNotDone();
+        if (confirms) {
+            facts.setPeer(
+                    "b",
+                    Map.of(
+                            Topic.OFFERED_LINK, facts.ofOthers(Topic.OFFERED_LINK),
+                            Topic.CONFIRMED_RETURN, facts.ofAll(Topic.RETURNED_LINK)));
         }
-        assertThat(hub.connection.isClosed()).isFalse();
-        guard.poll();
+        for (int i = 0; i < (confirms ? 1 : HubLinkLoans.RETURN_POLLS_MAX); i++) {
+            loans.poll();
+        }
 
-        assertThat(hub.read("-ERR")).contains("a remote for each node");
-        assertThat(impostor.connection.isClosed()).isFalse();
+        assertThat(admission).isDone();
+        assertThat(facts.own()).isEmpty();
+    }
+
+    @Test
+    void shouldWarnOfAHubNameWithTwoUsers() {
+        NodeMetadata facts = new NodeMetadata();
+        facts.setPeer("b", offer("1"));
+        facts.setPeer(
+                "c",
+                Map.of(
+                        Topic.OFFERED_LINK,
+                        List.of("2 "
+                                + LinkGroup.ofDiallingHub("$G", "bob", "far", "$G")
+                                        .name())));
+        try (AuditLines log = new AuditLines(HubLinkLoans.class)) {
+            new HubLinkLoans(Set.of(), facts).poll();
+
+            assertThat(log.lines()).singleElement().asString().contains("the same user");
+        }
+    }
+
+    private static Map<Topic, List<String>> offer(String linkId) {
+        return Map.of(Topic.OFFERED_LINK, List.of(linkId + " " + HUB.name()));
     }
 
     @Test

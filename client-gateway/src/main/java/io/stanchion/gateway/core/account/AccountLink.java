@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,12 @@ public final class AccountLink implements AutoCloseable {
         imports.forEach(imported -> imported.setTransit(isOn));
     }
 
+    /** See {@link RouterLink#lendTo}. */
+    public synchronized void lendTo(Set<String> nodeIds) {
+        link.lendTo(nodeIds);
+        imports.forEach(imported -> imported.lendTo(nodeIds));
+    }
+
     /** See {@link RouterLink#renewPath}. */
     public void renewPath() {
         link.renewPath();
@@ -182,6 +189,7 @@ public final class AccountLink implements AutoCloseable {
     private ImportedStreamLink subscribeTo(ImportedStream stream) {
         ImportedStreamLink imported = new ImportedStreamLink(stream, kind(), peer);
         imported.setTransit(link.hasTransit());
+        imported.lendTo(link.borrowers());
         link.interest().forEach((key, weight) -> imported.onInterestChanged(key.pattern(), key.queueGroup(), weight));
         return imported;
     }

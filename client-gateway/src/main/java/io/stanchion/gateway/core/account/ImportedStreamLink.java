@@ -16,6 +16,7 @@ import io.stanchion.gateway.core.trace.MessageTrace;
 import io.stanchion.proto.Login;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,10 @@ final class ImportedStreamLink implements LinkPeer {
 
     void setTransit(boolean isOn) {
         inExporter.setTransit(isOn);
+    }
+
+    void lendTo(Set<String> nodeIds) {
+        inExporter.lendTo(nodeIds);
     }
 
     ImportedStream stream() {

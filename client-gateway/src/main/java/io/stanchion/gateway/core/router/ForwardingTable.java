@@ -9,6 +9,7 @@ import static io.stanchion.gateway.core.router.HopKind.SUPER_CLUSTER;
 
 import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -16,7 +17,8 @@ import java.util.Set;
  * may go to that subscription.
  *
  * <p>Every node has its own link to a hub, to each server behind a route, and to each other cluster. So messages from the mesh never go to
- * these links. A leaf node has a link to only one node, so every other hop leads to it.
+ * these links. A leaf node has a link to only one node, so every other hop leads to it. Only a node that a hub has not dialled
+ * {@link #allowsLoan borrows} the link of another node.
  */
 public final class ForwardingTable {
     private static final Set<HopKind> EVERYWHERE = EnumSet.of(LOCAL, MESH, ROUTE, LEAF, HUB, SUPER_CLUSTER);
@@ -35,7 +37,7 @@ public final class ForwardingTable {
 
     /** Whether a message from one origin may go to a subscription of another. It never returns to its link or its spoke cluster. */
     public static boolean allows(IngressOrigin message, IngressOrigin subscription) {
-        return row(message.hop()).contains(subscription.hop())
+        return row(message.hop()).contains(subscription.column())
                 && !isSameLink(message, subscription)
                 && !isSameSpokeCluster(message, subscription);
     }
@@ -53,6 +55,22 @@ public final class ForwardingTable {
                 : message.hop() == SUPER_CLUSTER
                         && subscription.hop() == HUB
                         && transitHubs.contains(subscription.link());
+    }
+
+    /**
+     * The exception for a link to a hub that this node has lent. It joins the hub to the clients and leaf nodes of the borrowers.
+     *
+     * @param borrowers the IDs of nodes, by link
+     */
+    static boolean allowsLoan(IngressOrigin message, IngressOrigin subscription, Map<Long, Set<String>> borrowers) {
+        return isLent(message, subscription, borrowers) || isLent(subscription, message, borrowers);
+    }
+
+    private static boolean isLent(IngressOrigin hub, IngressOrigin far, Map<Long, Set<String>> borrowers) {
+        return hub.hop() == HUB
+                && far.isRelayed()
+                && row(far.kind()).contains(HUB)
+                && borrowers.getOrDefault(hub.link(), Set.of()).contains(far.node());
     }
 
     private static boolean isSameLink(IngressOrigin one, IngressOrigin other) {

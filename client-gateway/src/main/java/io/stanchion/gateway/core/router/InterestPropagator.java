@@ -75,7 +75,8 @@ final class InterestPropagator {
                     && Objects.equals(queueGroup, that.queueGroup)
                     && login.user().equals(that.login.user())
                     && login.isRestricted() == that.login.isRestricted()
-                    && origin.link() == that.origin.link();
+                    && origin.link() == that.origin.link()
+                    && origin.node().equals(that.origin.node());
         }
 
         @Override

@@ -118,6 +118,12 @@ final class InterestTable {
         locked(() -> mesh.set(pattern, queueGroup, Login.ANONYMOUS, IngressOrigin.LOCAL, count.getAsInt()));
     }
 
+    /** Announces the interest of a link to a hub, to the borrower that the origin names. */
+    void announceToBorrower(
+            Subject pattern, @Nullable Subject queueGroup, Login login, IngressOrigin origin, int weight) {
+        locked(() -> mesh.set(pattern, queueGroup, login, origin, weight));
+    }
+
     void reportAllChanged() {
         locked(() -> observers.forEach(observer -> observer.accept(ALL)));
     }

@@ -28,6 +28,9 @@ final class LinkInterestView {
     /** Announced without a subscription, because the other server cannot know where their messages go. */
     private final Set<Subject> mappingSources;
 
+    /** The nodes to which this link is lent. */
+    private final Set<String> borrowers;
+
     /** @param isBySpoke whether each spoke cluster has a sum of its own */
     LinkInterestView(
             IngressOrigin link,
@@ -37,7 +40,8 @@ final class LinkInterestView {
             LinkServingMode mode,
             boolean hasStreaming,
             boolean hasTransit,
-            Set<Subject> mappingSources) {
+            Set<Subject> mappingSources,
+            Set<String> borrowers) {
         this.link = link;
         this.isBySpoke = isBySpoke;
         this.listener = listener;
@@ -47,6 +51,7 @@ final class LinkInterestView {
         this.reachesGateways = hasTransit && hasServices;
         this.mappingSources =
                 link.kind() == HopKind.LEAF || (link.kind() == HopKind.HUB && hasServices) ? mappingSources : Set.of();
+        this.borrowers = borrowers;
     }
 
     InterestFilter filter() {
@@ -58,9 +63,21 @@ final class LinkInterestView {
     }
 
     LinkInterestView with(
-            InterestFilter changedFilter, LinkServingMode mode, boolean hasTransit, Set<Subject> changedSources) {
+            InterestFilter changedFilter,
+            LinkServingMode mode,
+            boolean hasTransit,
+            Set<Subject> changedSources,
+            Set<String> changedBorrowers) {
         return new LinkInterestView(
-                link, isBySpoke, listener, changedFilter, mode, hasStreaming, hasTransit, changedSources);
+                link,
+                isBySpoke,
+                listener,
+                changedFilter,
+                mode,
+                hasStreaming,
+                hasTransit,
+                changedSources,
+                changedBorrowers);
     }
 
     void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
@@ -94,9 +111,7 @@ final class LinkInterestView {
         return group == null
                 && filter.hidesOtherLinks(pattern)
                 && InterestFilter.STAND_IN.covers(pattern)
-                && (filter.isIsolated()
-                                ? members.linked().reachableFromIsolated(link)
-                                : members.linked().reachableFrom(link))
+                && (filter.isIsolated() ? members.linked().reachableFromIsolated(link) : reachable(members.linked()))
                         > 0
                 && isAnnounced(pattern, null)
                 && isAnnounced(InterestFilter.STAND_IN, null);
@@ -141,7 +156,7 @@ final class LinkInterestView {
         }
         LinkQueueWeights linked =
                 group == null && filter.hidesOtherLinks(pattern) ? LinkQueueWeights.NONE : members.linked();
-        long sum = isBySpoke ? linked.reachableFrom(link, spoke) : linked.reachableFrom(link);
+        long sum = isBySpoke ? linked.reachableFrom(link, spoke) : reachable(linked);
         if (filter.isIsolated() && !LoopMarker.isMarker(pattern)) {
             sum = linked.reachableFromIsolated(link);
         }
@@ -151,7 +166,8 @@ final class LinkInterestView {
             sum = 1;
         } else if (spoke.isEmpty()) {
             sum += reachable(members.local())
-                    + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);
+                    + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0)
+                    + (borrowers.isEmpty() ? 0 : members.at(borrowers));
             if (sum == 0 && reachesGateways && linked.hasOtherCluster()) { // a queue group prefers this cluster
                 sum = group != null && (members.inMesh() > 0 || linked.hasOtherServerOfCluster()) ? 0 : 1;
             }
@@ -166,6 +182,10 @@ final class LinkInterestView {
                         ? members.linked().hasOtherCluster()
                         : link.kind() == HopKind.SUPER_CLUSTER
                                 && members.local().size() + members.inMesh() > 0);
+    }
+
+    private long reachable(LinkQueueWeights linked) {
+        return linked.reachableFrom(link) + (borrowers.isEmpty() ? 0 : linked.behind(borrowers));
     }
 
     private long reachable(LocalInterestList subscriptions) {

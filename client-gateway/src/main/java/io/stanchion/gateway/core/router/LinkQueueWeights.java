@@ -20,17 +20,21 @@ final class LinkQueueWeights {
     private final Map<String, long[]> bySpokeCluster = new HashMap<>();
     /** For the links of this node only. */
     private final Map<Long, long[]> byLink = new HashMap<>();
+    /** For the leaf links of other nodes. */
+    private final Map<String, Long> byNode = new HashMap<>();
 
     @SuppressWarnings("EnumOrdinal") // an index of HOPS
     private LinkQueueWeights(List<LinkInterest> members) {
         for (LinkInterest each : members) {
             IngressOrigin origin = each.origin();
-            int hop = origin.hop().ordinal();
+            int hop = origin.column().ordinal();
             total[hop] += each.weight();
             withoutLeafLinks[hop] += each.rank() == LinkInterest.Rank.LEAF_LINK ? 0 : each.weight();
             bySpokeCluster.computeIfAbsent(origin.spokeCluster(), added -> new long[HOPS.length])[hop] += each.weight();
             if (!origin.isRelayed()) {
                 byLink.computeIfAbsent(origin.link(), added -> new long[HOPS.length])[hop] += each.weight();
+            } else if (origin.kind() == HopKind.LEAF) {
+                byNode.merge(origin.node(), (long) each.weight(), Long::sum);
             }
         }
     }
@@ -52,6 +56,15 @@ final class LinkQueueWeights {
      */
     long reachableFrom(IngressOrigin route, String spokeCluster) {
         return sum(route, bySpokeCluster.get(spokeCluster));
+    }
+
+    /** The weight of the members behind the leaf links of these other nodes. */
+    long behind(Set<String> nodeIds) {
+        long sum = 0;
+        for (String node : nodeIds) {
+            sum += byNode.getOrDefault(node, 0L);
+        }
+        return sum;
     }
 
     /** The part of {@link #reachableFrom(IngressOrigin)} that is behind no leaf link. */

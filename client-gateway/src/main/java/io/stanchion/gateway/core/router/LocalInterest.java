@@ -70,7 +70,7 @@ final class LocalInterest implements SubscriptionHandle {
         return sinceNanos;
     }
 
-    /** See {@link Router#deliverFromPeer(MessagePage, long)}. Subscriptions with wildcards are not announced one by one, so they count as known. */
+    /** See {@link Router#deliverFromPeer(MessagePage, long, IngressOrigin)}. Subscriptions with wildcards are not announced one by one, so they count as known. */
     boolean isKnownAt(long interestNanos) {
         return interestNanos == Router.ALL_INTEREST || sinceNanos - interestNanos <= 0 || !pattern.isLiteral();
     }

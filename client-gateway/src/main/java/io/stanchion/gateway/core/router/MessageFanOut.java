@@ -38,6 +38,11 @@ final class MessageFanOut {
     private boolean reachesStreaming = true;
     private boolean reachesLinks;
     private Set<Long> transitHubs = Set.of();
+    private Map<Long, Set<String>> borrowers = Map.of();
+
+    /** The nodes that a message of a hub reaches, because its link is lent to them. */
+    private Set<String> borrowersOfOrigin = Set.of();
+
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
     private @Nullable MessageTrace trace;
@@ -108,6 +113,14 @@ final class MessageFanOut {
         transitHubs = hubs;
     }
 
+    /** See {@link ForwardingTable#allowsLoan}. */
+    void includeLoans(Map<Long, Set<String>> byLink) {
+        borrowers = byLink;
+        if (origin.hop() == HopKind.HUB) {
+            borrowersOfOrigin = byLink.getOrDefault(origin.link(), Set.of());
+        }
+    }
+
     /** Keeps the message from the streaming service, even if the other services see it. */
     void excludeStreaming() {
         reachesStreaming = false;
@@ -122,6 +135,7 @@ final class MessageFanOut {
     void keepOnNode() {
         reachesLinks = false;
         reachesMesh = false;
+        borrowersOfOrigin = Set.of();
     }
 
     /** Skips the plain subscribers that were not {@link LocalInterest#isKnownAt known} to the sender. */
@@ -182,7 +196,7 @@ final class MessageFanOut {
 
     private void serve(QueueGroupInterest group) {
         List<LinkInterest> linked = interests.links().members(group.name());
-        if (serveInOwnCluster(group, linked)) {
+        if (serveInOwnCluster(isLimitedToBorrowers() ? group.withPeersAmong(borrowersOfOrigin) : group, linked)) {
             isTaken = true;
             return;
         }
@@ -193,10 +207,14 @@ final class MessageFanOut {
         }
     }
 
+    private boolean isLimitedToBorrowers() {
+        return !reachesMesh && !borrowersOfOrigin.isEmpty();
+    }
+
     /** Each member has the same chance, whether it is on this node, on another node or behind a route. See {@link QueueGroupInterest}. */
     private boolean serveInOwnCluster(QueueGroupInterest group, List<LinkInterest> linked) {
         LocalInterestList members = group.members();
-        long inMesh = reachesMesh ? group.peerMembers() : 0;
+        long inMesh = reachesMesh || isLimitedToBorrowers() ? group.peerMembers() : 0;
         long remote = inMesh + draw(linked, LinkInterest.Rank.OWN_CLUSTER);
         NextHop route = drawn;
         if (members.size() + remote == 0) {
@@ -275,7 +293,8 @@ final class MessageFanOut {
         return reachesLinks
                 && (ForwardingTable.allows(origin, interest.origin())
                         || ForwardingTable.allowsTransit(origin, interest.origin(), transitHubs, reachesServices)
-                        || (reachesLeavesOfPeers && interest.origin().isRelayed()))
+                        || ForwardingTable.allowsLoan(origin, interest.origin(), borrowers)
+                        || (reachesLeavesOfPeers && interest.origin().column() == HopKind.MESH))
                 && interest.next().accepts(message);
     }
 
@@ -308,8 +327,8 @@ final class MessageFanOut {
     }
 
     private void forward() {
-        if (reachesMesh) {
-            for (Peer peer : interests.peers()) {
+        for (Peer peer : interests.peers()) {
+            if (reachesMesh || (isLimitedToBorrowers() && borrowersOfOrigin.contains(peer.nodeId()))) {
                 forwardTo(peer);
             }
         }
@@ -344,7 +363,12 @@ final class MessageFanOut {
     }
 
     /** Delivers a page of this node or of a peer to the plain subscribers. Returns whether a subscriber or a next hop has taken all of it. */
-    static boolean deliver(MessagePage page, IngressOrigin origin, SubscriberSet interests, long interestNanos) {
+    static boolean deliver(
+            MessagePage page,
+            IngressOrigin origin,
+            SubscriberSet interests,
+            long interestNanos,
+            Map<Long, Set<String>> borrowers) {
         boolean isTaken = false;
         for (LocalInterest[] chunk : interests.plain().chunks()) {
             for (LocalInterest local : chunk) {
@@ -365,7 +389,8 @@ final class MessageFanOut {
         for (LinkInterest each : interests.links().plain()) {
             if (!each.next().equals(latest)
                     && !interests.hasClientsAt(each.next())
-                    && ForwardingTable.allows(origin, each.origin())) {
+                    && (ForwardingTable.allows(origin, each.origin())
+                            || ForwardingTable.allowsLoan(origin, each.origin(), borrowers))) {
                 latest = each.next();
                 isTaken |= latest.tryForward(page);
             }

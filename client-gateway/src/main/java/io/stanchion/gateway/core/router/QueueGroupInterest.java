@@ -3,6 +3,7 @@ package io.stanchion.gateway.core.router;
 import io.stanchion.gateway.core.Subject;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The members of one queue group: this node's own, and how many each peer has. Immutable.
@@ -106,6 +107,15 @@ final class QueueGroupInterest {
         }
         QueueGroupInterest others = withoutPeerAt(index);
         return count == 0 ? others : others.withAddedPeer(peer, count);
+    }
+
+    /** Without the members at all other peers. */
+    QueueGroupInterest withPeersAmong(Set<String> nodeIds) {
+        QueueGroupInterest result = this;
+        for (Peer peer : peers) {
+            result = nodeIds.contains(peer.nodeId()) ? result : result.withPeer(peer, 0);
+        }
+        return result;
     }
 
     /** Merges one group under several patterns: a subject that matches them has the members of all. */

@@ -22,6 +22,7 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,6 +82,9 @@ public final class Router implements MessageBus {
 
     /** See {@link ForwardingTable#allowsTransit}. */
     private final Set<Long> transitHubs = ConcurrentHashMap.newKeySet();
+
+    /** See {@link ForwardingTable#allowsLoan}. */
+    private final Map<Long, Set<String>> borrowers = new ConcurrentHashMap<>();
 
     private volatile StreamingAccessRules streaming = StreamingAccessRules.NONE;
     private volatile boolean sharesRequests;
@@ -236,7 +240,7 @@ public final class Router implements MessageBus {
         if (found.hasGroups()) { // each message goes to one member
             page.forEach(message -> publish(message, found));
         } else {
-            MessageFanOut.deliver(page, IngressOrigin.LOCAL, found, ALL_INTEREST);
+            MessageFanOut.deliver(page, IngressOrigin.LOCAL, found, ALL_INTEREST, borrowers);
         }
     }
 
@@ -247,9 +251,9 @@ public final class Router implements MessageBus {
      *     subscription to exactly this subject gets nothing: its client may have received the messages through another node meanwhile
      * @return whether a subscriber or a link has taken the whole page
      */
-    public boolean deliverFromPeer(MessagePage page, long interestNanos) {
+    public boolean deliverFromPeer(MessagePage page, long interestNanos, IngressOrigin origin) {
         return isInTime(page.term())
-                && MessageFanOut.deliver(page, IngressOrigin.MESH, match(page.subject()), interestNanos);
+                && MessageFanOut.deliver(page, origin, match(page.subject()), interestNanos, borrowers);
     }
 
     /**
@@ -264,7 +268,7 @@ public final class Router implements MessageBus {
                 || MqttLinkSubjects.isReserved(subject)) {
             return false;
         }
-        MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests, ALL_INTEREST);
+        MessageFanOut.deliver(page.get(), IngressOrigin.MESH, interests, ALL_INTEREST, borrowers);
         return true;
     }
 
@@ -353,7 +357,7 @@ public final class Router implements MessageBus {
                 && receive(message, match(message.subject()), queueGroups, origin, LinkServingMode.OFF);
     }
 
-    /** The same for a message that may be a leader's, see {@link #deliverFromPeer(MessagePage, long)}. */
+    /** The same for a message that may be a leader's, see {@link #deliverFromPeer(MessagePage, long, IngressOrigin)}. */
     public boolean deliverFromPeer(
             Message message, List<Subject> queueGroups, IngressOrigin origin, long interestNanos) {
         if (interestNanos == ALL_INTEREST || RoutedReplyPrefix.isIn(message.subject())) {
@@ -363,6 +367,7 @@ public final class Router implements MessageBus {
             return false;
         }
         MessageFanOut delivery = new MessageFanOut(message, origin, match(message.subject()));
+        delivery.includeLoans(borrowers);
         delivery.excludeNewerThan(interestNanos);
         return delivery.run(queueGroups);
     }
@@ -417,6 +422,7 @@ public final class Router implements MessageBus {
         MessageFanOut delivery = new MessageFanOut(message, origin, interests);
         delivery.traceWith(trace);
         delivery.includeTransit(transitHubs);
+        delivery.includeLoans(borrowers);
         if (queueGroups == null && origin.hop() == HopKind.HUB) {
             delivery.includeMesh(); // only this node has mapped the message
         }
@@ -700,7 +706,9 @@ public final class Router implements MessageBus {
         if (origin.isClient()) {
             onPeerInterest(peer, pattern, queueGroup, login, count);
         } else if (pattern.isPattern()) {
-            table.set(pattern, new LinkInterest(peer, origin, queueGroup, login, count, nanoTime()));
+            table.set(
+                    pattern,
+                    new LinkInterest(peer, origin.withNode(peer.nodeId()), queueGroup, login, count, nanoTime()));
         }
     }
 
@@ -748,6 +756,10 @@ public final class Router implements MessageBus {
 
     Set<Long> transitHubs() {
         return transitHubs;
+    }
+
+    Map<Long, Set<String>> borrowers() {
+        return borrowers;
     }
 
     RoutedReplies replies() {

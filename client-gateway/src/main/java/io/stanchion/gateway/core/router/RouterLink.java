@@ -38,6 +38,7 @@ public final class RouterLink implements AutoCloseable {
     private @Nullable LinkInterestView view;
 
     private volatile LinkServingMode serviceMode;
+    private volatile Set<String> borrowers = Set.of();
     private volatile boolean isClosed;
 
     /**
@@ -110,6 +111,13 @@ public final class RouterLink implements AutoCloseable {
     private void set(Key key, int weight) {
         IngressOrigin from = origin.withSpokeCluster(key.spokeCluster);
         table.set(key.pattern, new LinkInterest(outgoing, from, key.queueGroup, login, weight, router.nanoTime()));
+        for (String node : borrowers) {
+            announceTo(node, key, weight);
+        }
+    }
+
+    private void announceTo(String borrower, Key key, int weight) {
+        table.announceToBorrower(key.pattern, key.queueGroup, login, origin.withNode(borrower), weight);
     }
 
     /** A copy of the announcements of the other server, with their weights. */
@@ -178,13 +186,14 @@ public final class RouterLink implements AutoCloseable {
                 serviceMode,
                 router.offersStreamingToLinks(),
                 hasTransit(),
-                router.mappingSources()));
+                router.mappingSources(),
+                borrowers));
     }
 
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */
     public synchronized void changeFilter(InterestFilter filter) {
         if (view != null) {
-            show(view.with(filter, serviceMode, hasTransit(), router.mappingSources()));
+            show(view.with(filter, serviceMode, hasTransit(), router.mappingSources(), borrowers));
         }
     }
 
@@ -211,7 +220,7 @@ public final class RouterLink implements AutoCloseable {
         boolean changesAnnouncements = (mode == LinkServingMode.OFF) != (serviceMode == LinkServingMode.OFF);
         serviceMode = mode;
         if (view != null && changesAnnouncements) {
-            show(view.with(view.filter(), mode, hasTransit(), router.mappingSources()));
+            show(view.with(view.filter(), mode, hasTransit(), router.mappingSources(), borrowers));
         }
     }
 
@@ -227,6 +236,30 @@ public final class RouterLink implements AutoCloseable {
         if (hasChanged && view != null) {
             changeFilter(view.filter());
         }
+    }
+
+    /** The IDs of the nodes to which this link is lent. */
+    public Set<String> borrowers() {
+        return borrowers;
+    }
+
+    /** Lets exactly these other nodes use this link to a hub, see {@link ForwardingTable#allowsLoan}. Announces the difference before it returns. */
+    public synchronized void lendTo(Set<String> nodeIds) {
+        Set<String> former = borrowers;
+        if (isClosed || nodeIds.equals(former)) {
+            return;
+        }
+        borrowers = Set.copyOf(nodeIds);
+        router.borrowers().compute(origin.link(), (link, known) -> borrowers.isEmpty() ? null : borrowers);
+        if (view != null) { // first, so that the hub knows the inbox of a borrower's first request
+            changeFilter(view.filter());
+        }
+        former.stream()
+                .filter(node -> !nodeIds.contains(node))
+                .forEach(node -> weights.keySet().forEach(key -> announceTo(node, key, 0)));
+        nodeIds.stream()
+                .filter(node -> !former.contains(node))
+                .forEach(node -> weights.forEach((key, weight) -> announceTo(node, key, weight)));
     }
 
     /** Changes the {@link Router#destination} of every subscriber behind this link, as a reconnect does. */
@@ -251,6 +284,7 @@ public final class RouterLink implements AutoCloseable {
     public synchronized void close(Executor removals) {
         isClosed = true;
         router.transitHubs().remove(origin.link());
+        router.borrowers().remove(origin.link());
         if (view != null) {
             table.remove(view);
         }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -135,16 +136,36 @@ final class SubscriberSet {
     /**
      * The plain subscribers of one pattern, or the members of one of its queue groups.
      *
-     * @param inMesh the weight of the clients of other nodes
+     * @param plainPeers the other nodes with plain subscribers; none for a queue group
+     * @param group null unless a client of any node is a member
      */
-    record Members(LocalInterestList local, int inMesh, LinkQueueWeights linked) {
-        static final Members NONE = new Members(LocalInterestList.EMPTY, 0, LinkQueueWeights.NONE);
+    record Members(
+            LocalInterestList local,
+            List<Peer> plainPeers,
+            @Nullable QueueGroupInterest group,
+            LinkQueueWeights linked) {
+        static final Members NONE = new Members(LocalInterestList.EMPTY, List.of(), null, LinkQueueWeights.NONE);
+
+        /** The weight of the clients of other nodes. */
+        int inMesh() {
+            return group == null ? plainPeers.size() : group.peerMembers();
+        }
+
+        /** The part of {@link #inMesh} that is at these nodes. */
+        long at(Set<String> nodeIds) {
+            return group == null
+                    ? plainPeers.stream()
+                            .map(Peer::nodeId)
+                            .filter(nodeIds::contains)
+                            .count()
+                    : group.withPeersAmong(nodeIds).peerMembers();
+        }
     }
 
     /** @param name null for the plain subscribers */
     Members members(@Nullable Subject name) {
         return name == null
-                ? new Members(plain, peers.length, LinkQueueWeights.of(links.plain()))
+                ? new Members(plain, Arrays.asList(peers), null, LinkQueueWeights.of(links.plain()))
                 : members(group(name), links.members(name));
     }
 
@@ -162,9 +183,8 @@ final class SubscriberSet {
     }
 
     private static Members members(@Nullable QueueGroupInterest group, List<LinkInterest> linked) {
-        return group == null
-                ? new Members(LocalInterestList.EMPTY, 0, LinkQueueWeights.of(linked))
-                : new Members(group.members(), group.peerMembers(), LinkQueueWeights.of(linked));
+        LocalInterestList local = group == null ? LocalInterestList.EMPTY : group.members();
+        return new Members(local, List.of(), group, LinkQueueWeights.of(linked));
     }
 
     @Nullable

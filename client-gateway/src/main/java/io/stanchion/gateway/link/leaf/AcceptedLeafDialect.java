@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
+import io.stanchion.gateway.link.LinkGroup;
 import io.stanchion.gateway.link.LinkServingState;
 import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -106,11 +107,25 @@ final class AcceptedLeafDialect implements LinkDialect {
                         "the other server is a hub, and must reconnect once to learn the cluster name",
                         "",
                         CloseReason.CLIENT_CLOSED);
-            } else if (tryAdmit(hello)) {
-                establish(hello);
-                warnOfJetStream(connect);
+            } else if (hello.isHub()) {
+                link.continueAfter(
+                        context.serving().prepareForHub(link, groupOfHub(hello)), () -> admit(hello, connect));
+            } else {
+                admit(hello, connect);
             }
         });
+    }
+
+    private LinkGroup groupOfHub(SpokeConnectOptions hello) {
+        return LinkGroup.ofDiallingHub(
+                login.user().account(), login.stableIdentity(), hello.cluster(), hello.remoteAccount());
+    }
+
+    private void admit(SpokeConnectOptions hello, LinkJson connect) {
+        if (tryAdmit(hello)) {
+            establish(hello);
+            warnOfJetStream(connect);
+        }
     }
 
     private void warnOfJetStream(LinkJson connect) {
@@ -128,11 +143,6 @@ final class AcceptedLeafDialect implements LinkDialect {
     }
 
     private boolean tryAdmit(SpokeConnectOptions hello) {
-        String refusal = hello.isHub() ? context.serving().reversedLinks().refusalOfHub(identityOf(hello)) : "";
-        if (!refusal.isEmpty()) {
-            link.fail(refusal, refusal, CloseReason.PROTOCOL_VIOLATION);
-            return false;
-        }
         String name = hello.name().isEmpty() ? "link " + link.id() : hello.name();
         SpokeRegistry.Key wanted = new SpokeRegistry.Key(
                 login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
@@ -191,8 +201,9 @@ final class AcceptedLeafDialect implements LinkDialect {
                 port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
-        LinkServingState served = context.serving()
-                .open(link, role.peer(), role.isSpoke() ? account.name() : hello.cluster(), hello.name());
+        LinkServingState served = hello.isHub()
+                ? context.serving().open(link, role.peer(), groupOfHub(hello), hello.name())
+                : context.serving().open(link, role.peer(), hello.cluster(), hello.name());
         established = new Established(hello, account, rules, traffic, interest, served);
         rules.inboxWildcards().forEach(traffic::announce);
         traffic.start(served);

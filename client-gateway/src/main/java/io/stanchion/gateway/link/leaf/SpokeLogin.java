@@ -263,6 +263,11 @@ final class SpokeLogin {
         return principal == null ? user().name() : principal.identity();
     }
 
+    /** The {@link #identity} if the next login will have it too; otherwise empty. */
+    String stableIdentity() {
+        return principal != null && principal.isNameless() ? "" : identity();
+    }
+
     /** The limits of the account, lowered by those of the JWT and of the server. */
     AccountLimitsAndImports.Limits limits() {
         AccountLimitsAndImports.Limits account =

@@ -429,7 +429,7 @@ class LinkForwardingTest {
         MessagePage page = new MessagePage(INBOX, new byte[3], new int[] {1, 2, 3}, Term.of(1), null);
 
         router.publish(page);
-        router.deliverFromPeer(page, Router.ALL_INTEREST);
+        router.deliverFromPeer(page, Router.ALL_INTEREST, IngressOrigin.MESH);
 
         assertThat(hub.sent).hasSize(3);
         assertThat(leaf.sent).hasSize(6);

@@ -322,8 +322,8 @@ class RouterTest {
         assertThat(received).containsExactly("a", "", "bcd");
         assertThat(peer.pages).hasSize(1);
 
-        router.deliverFromPeer(page(7), Router.ALL_INTEREST);
-        router.deliverFromPeer(page(6), Router.ALL_INTEREST);
+        router.deliverFromPeer(page(7), Router.ALL_INTEREST, IngressOrigin.MESH);
+        router.deliverFromPeer(page(6), Router.ALL_INTEREST, IngressOrigin.MESH);
         assertThat(received).containsExactly("a", "", "bcd", "a", "", "bcd");
         assertThat(peer.pages).as("what a peer has sent stays here").hasSize(1);
     }

@@ -269,7 +269,7 @@ final class SimulatedNetwork {
 
         @Override
         public void forward(MessagePage page) {
-            wire.add(() -> server.router.deliverFromPeer(page, Router.ALL_INTEREST));
+            wire.add(() -> server.router.deliverFromPeer(page, Router.ALL_INTEREST, IngressOrigin.MESH));
         }
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one serving node for the links of each account to hubs, and one for all routes. Every node reports its links to the others, and serves those that
+ * Keeps one serving node for the hubs that each account dials, one for each hub that dials, and one for all routes. Every node reports its links to the others, and serves those that
  * the applied log assigns to it. The leader proposes the assignments, because it knows which nodes can reach the log. Timeouts only decide when
  * an assignment changes; the log alone prevents duplicates.
  *
@@ -102,15 +102,18 @@ public final class LinkAssigner {
             follow();
         }
         boolean decides = !reaches.isEmpty() && raft.isLeaderReady();
-        lead(selector.answering(decides ? reaches : List.of(), this::isSilent));
+        lead(selector.answering(decides ? OpenLinkCount.withinLimit(reaches) : List.of(), this::isSilent));
         if (isStopping && isHandedOver()) {
             handedOver.countDown();
         }
     }
 
     private void report() {
-        List<String> own = serving.reach().entrySet().stream()
-                .map(links -> new OpenLinkCount(raft.nodeId(), incarnation, links.getKey(), links.getValue()).toText())
+        List<OpenLinkCount> reaches = serving.reach().entrySet().stream()
+                .map(links -> new OpenLinkCount(raft.nodeId(), incarnation, links.getKey(), links.getValue()))
+                .toList();
+        List<String> own = OpenLinkCount.withinLimit(reaches).stream()
+                .map(OpenLinkCount::toText)
                 .toList();
         facts.set(NodeMetadata.Topic.LINK_REACH, isStopping ? List.of() : own);
     }

@@ -107,7 +107,7 @@ final class LinkNodeSelector {
      */
     Set<String> betterLeaders(List<OpenLinkCount> reaches) {
         Map<String, Map<LinkGroup, Integer>> byNode = reaches.stream()
-                .filter(reach -> reach.group().attractsLeader())
+                .filter(reach -> !reach.group().isOfDiallingHub())
                 .collect(groupingBy(
                         OpenLinkCount::nodeId, toMap(OpenLinkCount::group, OpenLinkCount::links, Math::max)));
         Map<LinkGroup, Integer> own = byNode.getOrDefault(leader, Map.of());

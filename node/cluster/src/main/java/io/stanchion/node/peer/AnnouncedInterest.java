@@ -27,7 +27,7 @@ final class AnnouncedInterest {
     private final List<Consumer<Interest>> links = new CopyOnWriteArrayList<>();
 
     private record Key(
-            String account, Subject pattern, @Nullable Subject queueGroup, Login login, long link) {}
+            String account, Subject pattern, @Nullable Subject queueGroup, Login login, long link, String borrower) {}
 
     /** Sends all later changes to this link, on the thread that made the change. */
     void addLink(Consumer<Interest> link) {
@@ -72,7 +72,7 @@ final class AnnouncedInterest {
             interest.setOrigin(OriginCodec.toProto(origin));
         }
         Interest changed = interest.build();
-        Key key = new Key(account, pattern, queueGroup, login, origin.link());
+        Key key = new Key(account, pattern, queueGroup, login, origin.link(), origin.node());
         if (count == 0) {
             present.remove(key);
         } else {

@@ -281,7 +281,13 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 new Term(routed.getGroup(), routed.getTerm()),
                 recipientOf(routed));
         Account account = mesh.accountOf(routed.getAccount());
-        mesh.forwarded().forward(page, () -> account.router().deliverFromPeer(page, routed.getInterestNanos()));
+        IngressOrigin origin = originOf(routed);
+        mesh.forwarded().forward(page, () -> account.router().deliverFromPeer(page, routed.getInterestNanos(), origin));
+    }
+
+    private IngressOrigin originOf(RoutedMessage routed) {
+        IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
+        return caller == null ? origin : origin.withNode(caller.nodeId());
     }
 
     private static @Nullable AuthorizedRecipient recipientOf(RoutedMessage routed) {
@@ -306,10 +312,10 @@ final class InboundMeshStream implements StreamObserver<MeshFrame> {
                 routed.getTerm() == 0 ? null : new Term(routed.getGroup(), routed.getTerm()),
                 routed.getByClient() ? PublishingClient.remote(routed.getUser(), routed.getRestricted()) : null,
                 recipientOf(routed));
-        IngressOrigin origin = routed.hasOrigin() ? OriginCodec.relayed(routed.getOrigin()) : IngressOrigin.MESH;
+        IngressOrigin origin = originOf(routed);
         Account account = mesh.accountOf(routed.getAccount());
         List<Subject> queueGroups = queueGroupsOf(routed);
-        if (!account.tryTraceFromPeer(caller == null ? "" : caller.nodeId(), message, queueGroups, origin)) {
+        if (!account.tryTraceFromPeer(origin.node(), message, queueGroups, origin)) {
             mesh.forwarded()
                     .forward(
                             message,

@@ -20,6 +20,7 @@ final class OriginCodec {
                 .setKind(kind)
                 .setLink(origin.link())
                 .setSpokeCluster(origin.spokeCluster())
+                .setBorrower(origin.node())
                 .build();
     }
 

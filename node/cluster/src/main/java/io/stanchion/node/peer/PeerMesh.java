@@ -289,7 +289,10 @@ public final class PeerMesh implements AutoCloseable {
 
     void onInterest(InboundMeshStream session, OutboundMeshStream link, Interest changed) {
         change(session, link, caller -> {
-            onInterest(link, accountOf(changed), changed);
+            String borrower = changed.getOrigin().getBorrower();
+            if (borrower.isEmpty() || borrower.equals(self.nodeId())) {
+                onInterest(link, accountOf(changed), changed);
+            }
             return caller;
         });
     }

@@ -23,7 +23,7 @@ final class RoutedBatchReader {
     private final List<Subject> queueGroups;
     private final Account account;
     private final Router router;
-    private final String nodeId;
+    private final IngressOrigin origin;
     private final PublishingClient sender;
 
     /** For each message: its subject, its reply subject and the length of its headers. */
@@ -39,7 +39,7 @@ final class RoutedBatchReader {
         this.queueGroups = queueGroups;
         this.account = account;
         this.router = account.router();
-        this.nodeId = nodeId;
+        this.origin = IngressOrigin.MESH.withNode(nodeId);
         this.sender = PublishingClient.remote(routed.getUser(), routed.getRestricted());
         this.descriptors = routed.getBatch().toByteArray();
     }
@@ -65,8 +65,8 @@ final class RoutedBatchReader {
         if (!beginsPage || !router.tryDeliverFromPeer(subject, () -> takePage(subject))) {
             ByteBuf content = Unpooled.wrappedBuffer(take(1, routed.getLengths(index)));
             Message message = new Message(subject, reply, headerBytes, content, null, sender);
-            if (!account.tryTraceFromPeer(nodeId, message, queueGroups, IngressOrigin.MESH)) {
-                router.deliverFromPeer(message, queueGroups, IngressOrigin.MESH);
+            if (!account.tryTraceFromPeer(origin.node(), message, queueGroups, origin)) {
+                router.deliverFromPeer(message, queueGroups, origin);
             }
         }
     }

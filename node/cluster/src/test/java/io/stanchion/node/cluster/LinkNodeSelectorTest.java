@@ -81,7 +81,7 @@ class LinkNodeSelectorTest {
 
     @Test
     void shouldNotTransferLeadershipForLinksThatAUserOpens() {
-        assertThat(leaderA.betterLeaders(List.of(reach("b", LinkGroup.ofDiallingHubs("SHOP"), 1))))
+        assertThat(leaderA.betterLeaders(List.of(reach("b", LinkGroup.ofDiallingHub("SHOP", "ann", "hub", "$G"), 1))))
                 .isEmpty();
     }
 

@@ -190,20 +190,64 @@ class LinkOptionsIT {
         awaitPath(spoke, client);
     }
 
+    /** At least one hub has no link to the leader, and one node has no link at all. */
     @Test
-    void shouldRefuseAHubWithoutALinkToTheServingNode() throws Exception {
+    void shouldServeHubsThatDialDifferentNodes() throws Exception {
+        TestCluster spoke = cluster(
+                3,
+                node -> "jetstream { domain: spoke }, mappings { 'm.*': 'mapped.$1' }\n"
+                        + leafPort(port + node, "no_advertise: true"));
+        List<RawNatsClient> clients = new ArrayList<>();
+        for (TestNode node : spoke.nodes()) {
+            clients.add(connect(node));
+        }
+        for (int i = 0; i < 2; i++) {
+            String name = "hub" + i;
+            RawNatsClient hub = start(
+                    Kind.REFERENCE,
+                    "jetstream { domain: %s, store_dir: '%s' }\n".formatted(name, directory.resolve(name))
+                            + remote(port + i, "hub: true"));
+            for (RawNatsClient client : clients) {
+                assertLinked(hub, client);
+            }
+            assertReceivedOnce(hub, clients, hub);
+            assertStoredOnce(hub, clients.get(0), name);
+            assertDelivered(hub, name);
+            assertMappedOnce(hub, clients.get(2), name);
+            assertMirrored(hub, clients.get(0), name);
+        }
+    }
+
+    @Test
+    void shouldRepeatNoMessageWhileAHubGainsAndLosesLinks() throws Exception {
         TestCluster spoke = cluster(3, node -> "jetstream {}\n" + leafPort(port + node, "no_advertise: true"));
-        RawNatsClient served = start(Kind.REFERENCE, remote(port, "hub: true"));
-        RawNatsClient client = connect(spoke.nodes().get(0));
-        assertStoredOnce(served, client);
+        String hubCluster =
+                "cluster { name: hub, listen: '127.0.0.1:%d', routes: ['nats://127.0.0.1:" + (port + 3) + "'] }\n";
+        RawNatsClient hub = start(Kind.REFERENCE, hubCluster.formatted(port + 3) + remote(port, "hub: true"));
+        RawNatsClient client = connect(spoke.nodes().get(1));
+        var down = client.subscribe("down");
+        var up = hub.subscribe("up");
+        assertLinked(hub, client);
 
-        reference(remote(port + 1, "hub: true")).awaitLog("give it a remote for each node");
+        reference(hubCluster.formatted(port + 4) + remote(port + 1, "hub: true"));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            hub.publishText("down", null, Nuid.next());
+            client.publishText("up", null, Nuid.next());
+            return !spoke.nodes().get(1).page("/leafz").path("leafs").isEmpty();
+        });
+        assertLinked(hub, client);
+        for (var received : List.of(down, up)) {
+            assertThat(received)
+                    .extracting(each -> each.payload().toStringUtf8())
+                    .isNotEmpty()
+                    .doesNotHaveDuplicates();
+        }
+        assertStoredOnce(hub, client, "before");
 
-        assertThat(request(served, "s.later", "").payload().toStringUtf8()).contains("seq");
-        RawNatsClient complete = start(
-                Kind.REFERENCE,
-                "leafnodes { remotes: %s }".formatted(List.of(entry(port, "hub: true"), entry(port + 1, "hub: true"))));
-        assertLinked(complete, connect(spoke.nodes().get(1)));
+        spoke.nodes().get(0).stopAbruptly();
+        RawNatsClient unlinked = connect(spoke.nodes().get(2));
+        assertLinked(hub, unlinked);
+        assertStoredOnce(hub, unlinked, "after");
     }
 
     @ParameterizedTest
@@ -545,19 +589,68 @@ class LinkOptionsIT {
     }
 
     private static void assertStoredOnce(RawNatsClient publisher, RawNatsClient admin) throws IOException {
+        assertStoredOnce(publisher, admin, "once");
+    }
+
+    private static void assertStoredOnce(RawNatsClient publisher, RawNatsClient admin, String token)
+            throws IOException {
         request(admin, "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.*\"]}");
-        var acks = publisher.subscribe("acks");
+        var acks = publisher.subscribe("acks." + token);
         await().until(() -> {
-            publisher.publishText("s.probe", "acks", "");
+            publisher.publishText("s.probe", "acks." + token, "");
             return acks.stream().anyMatch(ack -> ack.headerBytes() == 0);
         });
         for (int i = 0; i < 10; i++) {
-            request(publisher, "s.once", "");
+            request(publisher, "s." + token, "m" + i);
         }
-        assertThat(request(admin, "$JS.API.STREAM.INFO.S", "{\"subjects_filter\":\"s.once\"}")
+        assertThat(request(admin, "$JS.API.STREAM.INFO.S", "{\"subjects_filter\":\"s.%s\"}".formatted(token))
                         .payload()
                         .toStringUtf8())
-                .contains("\"s.once\":10");
+                .contains("\"s.%s\":10".formatted(token));
+    }
+
+    /** The hub reads the messages of {@link #assertStoredOnce} with a push consumer and with a pull. */
+    private static void assertDelivered(RawNatsClient hub, String token) throws IOException {
+        String config = "{\"stream_name\":\"S\",\"config\":{\"ack_policy\":\"explicit\",\"filter_subject\":\"s." + token
+                + "\"%s}}";
+        var pushed = hub.subscribe("push." + token);
+        var pulled = hub.subscribe("pull." + token);
+        request(
+                hub,
+                "$JS.spoke.API.CONSUMER.CREATE.S.push" + token,
+                config.formatted(",\"deliver_subject\":\"push." + token + "\""));
+        request(hub, "$JS.spoke.API.CONSUMER.CREATE.S.pull" + token, config.formatted(""));
+        hub.publishText("$JS.spoke.API.CONSUMER.MSG.NEXT.S.pull" + token, "pull." + token, "10");
+        for (var received : List.of(pushed, pulled)) {
+            for (int i = 0; i < 10; i++) {
+                assertThat(RawNatsClient.take(received, "a delivery").payload().toStringUtf8())
+                        .isEqualTo("m" + i);
+            }
+        }
+    }
+
+    private static void assertMappedOnce(RawNatsClient hub, RawNatsClient client, String token) throws IOException {
+        var received = client.subscribe("mapped." + token);
+        awaitPath(hub, client);
+        for (int i = 0; i < 10; i++) {
+            hub.publishText("m." + token, null, "m" + i);
+            assertThat(RawNatsClient.take(received, "a message").payload().toStringUtf8())
+                    .isEqualTo("m" + i);
+        }
+    }
+
+    private static void assertMirrored(RawNatsClient hub, RawNatsClient admin, String domain) throws IOException {
+        request(hub, "$JS.API.STREAM.CREATE.origin", "{\"name\":\"origin\"}");
+        request(hub, "origin", "");
+        request(
+                admin,
+                "$JS.API.STREAM.CREATE." + domain,
+                "{\"name\":\"%1$s\",\"mirror\":{\"name\":\"origin\",\"external\":{\"api\":\"$JS.%1$s.API\"}}}"
+                        .formatted(domain));
+        await().until(() -> request(admin, "$JS.API.STREAM.INFO." + domain, "")
+                .payload()
+                .toStringUtf8()
+                .contains("\"messages\":1,"));
     }
 
     private static RawNatsClient.RawMessage request(RawNatsClient client, String subject, String body)

@@ -1,0 +1,40 @@
+package io.stanchion.gateway.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LinkGroupTest {
+    @Test
+    void shouldNotLetAUserClaimTheGroupOfAnother() {
+        assertThat(List.of(
+                        LinkGroup.ofDiallingHub("A", "ann/x", "hub", "B"),
+                        LinkGroup.ofDiallingHub("A", "ann", "x/hub", "B"),
+                        LinkGroup.ofDiallingHub("A", "ann%2Fx", "hub", "B"),
+                        LinkGroup.ofDiallingHub("A", "ann", "hub", "B"),
+                        LinkGroup.ofDiallingHub("A", "ann", "hub", "C"),
+                        LinkGroup.ofDiallingHub("A", "eve", "hub", "B")))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldDropOnlyHubsOfTheAccountsAndUsersWithTheMost() {
+        List<LinkGroup> honest = List.of(
+                new LinkGroup("routes", true),
+                LinkGroup.ofDiallingHub("A", "zoe", "hub", ""),
+                LinkGroup.ofDiallingHub("Z", "zoe", "first", ""),
+                LinkGroup.ofDiallingHub("Z", "zoe", "second", ""));
+        Set<LinkGroup> all = new HashSet<>(honest);
+        for (int i = 0; i < 1000; i++) {
+            all.add(LinkGroup.ofDiallingHub("A", "eve", "hub" + i, ""));
+            all.add(LinkGroup.ofDiallingHub("B", "user" + i, "hub", ""));
+        }
+
+        assertThat(LinkGroup.withinLimit(all))
+                .hasSize(LinkGroup.DIALLING_HUBS_MAX + 1)
+                .containsAll(honest);
+    }
+}
