@@ -708,9 +708,9 @@ public enum Difference {
 
     HUB_THAT_DIALS(
             Area.LINKS,
-            "Accepts any set of links with `hub: true`.",
-            "Keeps [one link to each spoke server](leaf-nodes.md#a-hub-that-dials), named after the cluster. As a spoke, refuses a hub without a link to the node that serves the other hubs of the account.",
-            "A second link would duplicate messages, and the messages of such a hub would reach no stream."),
+            "With `hub: true`, each server of the hub dials, and two links to one spoke server duplicate messages. A hub reaches only the spoke servers that it has dialled, and only the streams and consumers that these servers lead.",
+            "As the hub, keeps [one link to each spoke server](leaf-nodes.md#a-hub-that-dials), named after the cluster. As the spoke, joins a hub to all nodes, whichever it has dialled. Tells hubs apart by user, cluster name and account: a hub that dials with several users counts as several hubs, so its messages repeat, and the nodes warn. Serves streams, imports and mappings for up to 768 hubs that dial.",
+            "A second link would duplicate messages. All streams have one leader, which a hub cannot choose. If the name alone identified a hub, any user could claim it and silence that hub."),
     GATEWAY_INTEREST_AT_HUB(
             Area.LINKS,
             "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Returns their replies only if the spoke subscribes to the reply subject too. Each server passes on what it receives, also in a cycle.",
