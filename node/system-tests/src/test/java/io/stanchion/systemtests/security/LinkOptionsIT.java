@@ -35,6 +35,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManager;
@@ -230,11 +231,16 @@ class LinkOptionsIT {
         assertLinked(hub, client);
 
         reference(hubCluster.formatted(port + 4) + remote(port + 1, "hub: true"));
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
-            hub.publishText("down", null, Nuid.next());
-            client.publishText("up", null, Nuid.next());
-            return !spoke.nodes().get(1).page("/leafz").path("leafs").isEmpty();
-        });
+        var ownLink = CompletableFuture.runAsync(() -> await().until(
+                        () -> !spoke.nodes().get(1).page("/leafz").path("leafs").isEmpty()));
+        await().pollInterval(Duration.ofMillis(1))
+                .during(Duration.ofMillis(500))
+                .until(() -> {
+                    hub.publishText("down", null, Nuid.next());
+                    client.publishText("up", null, Nuid.next());
+                    return ownLink.isDone();
+                });
+        ownLink.join();
         assertLinked(hub, client);
         for (var received : List.of(down, up)) {
             assertThat(received)
