@@ -37,10 +37,10 @@ public record AssignLinks(String name, String nodeId, long incarnation, long rep
 
     @Override
     public CommandResult apply(EntryMetadata context, MachineState state) {
-        if (state.linkAssignments().epochOf(name) != replaces) {
+        if (!state.linkAssignments().mayReplace(name, replaces)) {
             return CommandResult.refused(Refusal.Code.LINK_REASSIGNED);
         }
-        state.linkAssignments().assign(name, nodeId, incarnation);
+        state.linkAssignments().assign(name, nodeId, incarnation, replaces);
         return CommandResult.NOTHING;
     }
 }

@@ -2,20 +2,15 @@ package io.stanchion.raftsm.model;
 
 import io.stanchion.proto.record.LinkAssignmentRecord;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The serving nodes of links. A hub or a route peer has a link to each node, and may send one request to several of them. Only the copy that
  * carries a current epoch is applied. Changed by the apply thread; any thread may read.
  */
 public final class ServingNodeAssignments {
-    /** Names of removed links stay. Beyond this number an old assignment is dropped; the leader repeats it if its links still exist. */
-    static final int SIZE_MAX = 1024;
+    /** Names of removed links stay. Beyond this number, a new name replaces the assignment that the leader chooses, or else the oldest. */
+    public static final int SIZE_MAX = 1024;
 
     private final Runnable onChange;
 
@@ -60,32 +55,22 @@ public final class ServingNodeAssignments {
                 .orElse(0);
     }
 
-    /** Ends the current epoch of these links, and begins a new one. */
-    public void assign(String name, String nodeId, long incarnation) {
+    /** Whether the epoch is that of these links. If they have none and there is no room, the epoch of any other links will do. */
+    public boolean mayReplace(String name, long epoch) {
+        long own = epochOf(name);
+        return own == epoch || (own == 0 && all.size() == SIZE_MAX && admits(epoch));
+    }
+
+    /** Ends an epoch that these links {@link #mayReplace}, and begins a new one. */
+    public void assign(String name, String nodeId, long incarnation, long replaces) {
         List<LinkAssignment> next = new ArrayList<>(all);
         long epoch = next.isEmpty() ? 1 : next.get(next.size() - 1).epoch() + 1;
-        next.removeIf(assignment -> assignment.name().equals(name));
+        next.removeIf(assignment -> assignment.epoch() == replaces);
         if (next.size() == SIZE_MAX) {
-            next.remove(largestShare(largestShare(next, 1), 2).get(0));
+            next.remove(0);
         }
         next.add(new LinkAssignment(name, nodeId, incarnation, epoch));
         all = List.copyOf(next);
         onChange.run();
-    }
-
-    /**
-     * The assignments of the owner that has the most; among equals, of the owner of the oldest. A user can invent names, which are paths that begin
-     * with the account and the user. So those names displace no assignment of another user.
-     *
-     * @param parts of the path that name the owner
-     */
-    private static List<LinkAssignment> largestShare(List<LinkAssignment> assignments, int parts) {
-        Map<List<String>, List<LinkAssignment>> byOwner = new LinkedHashMap<>();
-        for (LinkAssignment each : assignments) {
-            List<String> owner =
-                    Arrays.stream(each.name().split("/", -1)).limit(parts).toList();
-            byOwner.computeIfAbsent(owner, added -> new ArrayList<>()).add(each);
-        }
-        return Collections.max(byOwner.values(), Comparator.comparingInt(List::size));
     }
 }

@@ -2,7 +2,6 @@ package io.stanchion.raftsm.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServingNodeAssignmentsTest {
@@ -10,11 +9,11 @@ class ServingNodeAssignmentsTest {
     void shouldDropTheOldestAssignmentAndNeverRepeatItsEpoch() {
         ServingNodeAssignments assignments = new ServingNodeAssignments(() -> {});
         for (int i = 0; i <= ServingNodeAssignments.SIZE_MAX; i++) {
-            assignments.assign("hub " + i, "a", 1);
+            assignments.assign("hub " + i, "a", 1, 0);
         }
         assertThat(assignments.epochOf("hub 0")).isZero();
 
-        assignments.assign("hub 0", "b", 1);
+        assignments.assign("hub 0", "b", 1, 0);
 
         assertThat(assignments.all()).hasSize(ServingNodeAssignments.SIZE_MAX);
         assertThat(assignments.epochOf("hub 0")).isEqualTo(ServingNodeAssignments.SIZE_MAX + 2);
@@ -22,16 +21,18 @@ class ServingNodeAssignmentsTest {
     }
 
     @Test
-    void shouldNotLetTheNamesOfOneUserDisplaceThoseOfOthers() {
+    void shouldLetOnlyANewNameWithoutRoomReplaceAnother() {
         ServingNodeAssignments assignments = new ServingNodeAssignments(() -> {});
-        List<String> honest = List.of("routes", "A/ann/hub", "B/bob/first", "B/bob/second");
-        honest.forEach(name -> assignments.assign(name, "a", 1));
-
-        for (int i = 0; i < ServingNodeAssignments.SIZE_MAX; i++) {
-            assignments.assign(i % 2 == 0 ? "A/eve/hub" + i : "C/user" + i + "/hub", "a", 1);
+        for (int i = 1; i <= ServingNodeAssignments.SIZE_MAX; i++) {
+            assertThat(assignments.mayReplace("new", 2)).isFalse();
+            assignments.assign("hub " + i, "a", 1, 0);
         }
+        assertThat(assignments.mayReplace("hub 1", 2)).isFalse();
+        assertThat(assignments.mayReplace("new", 2)).isTrue();
 
-        assertThat(assignments.all()).hasSize(ServingNodeAssignments.SIZE_MAX);
-        assertThat(honest).allMatch(name -> assignments.epochOf(name) > 0);
+        assignments.assign("new", "a", 1, 2);
+
+        assertThat(assignments.epochOf("hub 1")).isOne();
+        assertThat(assignments.mayReplace("late", 2)).isFalse();
     }
 }

@@ -2,14 +2,17 @@ package io.stanchion.node.cluster;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 
 import io.stanchion.gateway.link.LinkGroup;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.model.LinkAssignment;
+import io.stanchion.raftsm.model.ServingNodeAssignments;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,7 +85,23 @@ final class LinkNodeSelector {
                     }
                 });
         fewerLinksSince = stillFewer;
-        return changes;
+        return changes.isEmpty() ? changes : makingRoom(changes, reaches, assignments);
+    }
+
+    /** A user can invent any number of names for hubs. If they fill the table, they must displace only the assignments of links that are gone. */
+    private static List<AssignLinks> makingRoom(
+            List<AssignLinks> changes, List<OpenLinkCount> reaches, List<LinkAssignment> assignments) {
+        Set<String> open = reaches.stream().map(reach -> reach.group().name()).collect(toSet());
+        Iterator<LinkAssignment> gone =
+                assignments.stream().filter(each -> !open.contains(each.name())).iterator();
+        int room = ServingNodeAssignments.SIZE_MAX - assignments.size();
+        List<AssignLinks> result = new ArrayList<>();
+        for (AssignLinks change : changes) {
+            boolean needsRoom = change.replaces() == 0 && --room < 0;
+            long replaces = needsRoom && gone.hasNext() ? gone.next().epoch() : change.replaces();
+            result.add(new AssignLinks(change.name(), change.nodeId(), change.incarnation(), replaces));
+        }
+        return result;
     }
 
     /** Prefers a follower: if it dies, no election delays its replacement, and if the leader dies, no request is lost. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stanchion.gateway.link.LinkGroup;
 import io.stanchion.raftsm.command.AssignLinks;
 import io.stanchion.raftsm.model.LinkAssignment;
+import io.stanchion.raftsm.model.ServingNodeAssignments;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,25 @@ class LinkNodeSelectorTest {
     void shouldGiveARestartedNodeANewEpoch() {
         assertThat(leaderA.select(List.of(new OpenLinkCount("b", 2, HUB, 1)), servedBy("b", HUB), 0))
                 .containsExactly(new AssignLinks("hub", "b", 2, 5));
+    }
+
+    @Test
+    void shouldMakeRoomOnlyAtTheExpenseOfLinksThatAreGone() {
+        ServingNodeAssignments log = new ServingNodeAssignments(() -> {});
+        log.assign(ROUTES.name(), "b", 1, 0);
+        for (int i = 1; i < ServingNodeAssignments.SIZE_MAX - 1; i++) {
+            log.assign(LinkGroup.ofDiallingHub("A", "gone" + i, "hub", "").name(), "b", 1, 0);
+        }
+        List<OpenLinkCount> reaches = new ArrayList<>(List.of(reach("b", ROUTES, 1)));
+        for (int i = 0; i < 3; i++) {
+            reaches.add(reach("b", LinkGroup.ofDiallingHub("A", "ann", "hub" + i, ""), 1));
+        }
+
+        for (AssignLinks change : leaderA.select(reaches, log.all(), 0)) {
+            log.assign(change.name(), change.nodeId(), change.incarnation(), change.replaces());
+        }
+
+        assertThat(leaderA.select(reaches, log.all(), 0)).isEmpty();
     }
 
     @Test
