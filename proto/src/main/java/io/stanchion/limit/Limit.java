@@ -47,6 +47,7 @@ public enum Limit {
     LINK_REFUSALS(Action.DROPS),
     LINK_MESSAGE_SIZE(Action.DROPS),
     DISCOVERED_SERVERS(Action.REFUSES),
+    DIALLING_HUBS(Action.REFUSES),
     PEER_CONNECTIONS(Action.CLOSES),
 
     // The log and the store

@@ -3,6 +3,7 @@ package io.stanchion.node.cluster;
 import io.stanchion.gateway.link.LinkServingCoordinator;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.service.ReplicatedLog;
+import io.stanchion.limit.LimitCounters;
 import io.stanchion.node.lifecycle.DoublingTimeout;
 import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.raft.RaftNode;
@@ -45,6 +46,8 @@ public final class LinkAssigner {
     private final NodeMetadata facts;
     private final long incarnation;
     private final LinkNodeSelector selector;
+    private final DiallingHubLimit hubsOfNode;
+    private final DiallingHubLimit hubsOfCluster;
     private final DoublingTimeout missingLinks = new DoublingTimeout();
     private final CountDownLatch handedOver = new CountDownLatch(1);
     private Map<String, Long> epochs = Map.of();
@@ -60,7 +63,8 @@ public final class LinkAssigner {
             ReplicaView replica,
             LinkServingCoordinator serving,
             NodeMetadata facts,
-            long incarnation) {
+            long incarnation,
+            LimitCounters limitCounters) {
         this.raft = raft;
         this.group = group;
         this.raftLog = raftLog;
@@ -69,6 +73,8 @@ public final class LinkAssigner {
         this.facts = facts;
         this.incarnation = incarnation;
         this.selector = new LinkNodeSelector(raft.nodeId());
+        this.hubsOfNode = new DiallingHubLimit(limitCounters);
+        this.hubsOfCluster = new DiallingHubLimit(limitCounters);
     }
 
     /** Any thread. A node without links takes part, too: it may become the leader of nodes that have some. */
@@ -102,7 +108,7 @@ public final class LinkAssigner {
             follow();
         }
         boolean decides = !reaches.isEmpty() && raft.isLeaderReady();
-        lead(selector.answering(decides ? OpenLinkCount.withinLimit(reaches) : List.of(), this::isSilent));
+        lead(selector.answering(hubsOfCluster.admitted(decides ? reaches : List.of()), this::isSilent));
         if (isStopping && isHandedOver()) {
             handedOver.countDown();
         }
@@ -112,9 +118,8 @@ public final class LinkAssigner {
         List<OpenLinkCount> reaches = serving.reach().entrySet().stream()
                 .map(links -> new OpenLinkCount(raft.nodeId(), incarnation, links.getKey(), links.getValue()))
                 .toList();
-        List<String> own = OpenLinkCount.withinLimit(reaches).stream()
-                .map(OpenLinkCount::toText)
-                .toList();
+        List<String> own =
+                hubsOfNode.admitted(reaches).stream().map(OpenLinkCount::toText).toList();
         facts.set(NodeMetadata.Topic.LINK_REACH, isStopping ? List.of() : own);
     }
 

@@ -172,7 +172,8 @@ public final class StanchionNode implements AutoCloseable {
                 replica.machine().view(),
                 serverLinks.context().serving(),
                 links.facts(),
-                links.process());
+                links.process(),
+                config.memory().limitCounters());
     }
 
     /** Monitoring starts first, so that it can report why the node is not ready. Without a monitoring port, only the pages are created. */
