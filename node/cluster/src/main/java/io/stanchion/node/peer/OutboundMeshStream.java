@@ -249,10 +249,15 @@ final class OutboundMeshStream implements AutoCloseable {
 
     private void announce(Interest changed) {
         MeshQueue open = queue;
-        if (open != null) {
+        if (open != null && isForPeer(changed)) {
             open.add(changed);
             scheduleDrain();
         }
+    }
+
+    private boolean isForPeer(Interest announced) {
+        String borrower = announced.getOrigin().getBorrower();
+        return borrower.isEmpty() || borrower.equals(nodeId);
     }
 
     private void onOffered(String account, boolean isQueued) {
@@ -313,7 +318,9 @@ final class OutboundMeshStream implements AutoCloseable {
         answered.send(NodeMetadataCodec.of(facts));
         InterestFrame.Builder all = InterestFrame.newBuilder();
         for (Interest present : interest.all()) {
-            all.addInterest(present);
+            if (isForPeer(present)) {
+                all.addInterest(present);
+            }
             if (all.getInterestCount() == MeshQueue.FRAME_ITEMS_MAX) {
                 answered.send(MeshFrame.newBuilder().setInterest(all).build());
                 all.clear();

@@ -289,10 +289,7 @@ public final class PeerMesh implements AutoCloseable {
 
     void onInterest(InboundMeshStream session, OutboundMeshStream link, Interest changed) {
         change(session, link, caller -> {
-            String borrower = changed.getOrigin().getBorrower();
-            if (borrower.isEmpty() || borrower.equals(self.nodeId())) {
-                onInterest(link, accountOf(changed), changed);
-            }
+            onInterest(link, accountOf(changed), changed);
             return caller;
         });
     }

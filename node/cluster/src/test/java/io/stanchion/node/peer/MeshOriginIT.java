@@ -11,6 +11,7 @@ import io.stanchion.proto.Login;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,12 +22,13 @@ class MeshOriginIT {
     private final MeshCluster cluster = new MeshCluster();
     private MeshNode a;
     private MeshNode b;
+    private MeshNode c;
 
     @BeforeEach
     void start() throws IOException {
         a = cluster.start("a");
         b = cluster.start("b");
-        cluster.start("c");
+        c = cluster.start("c");
         cluster.awaitComplete();
     }
 
@@ -69,6 +71,24 @@ class MeshOriginIT {
         next.link.close();
         cluster.settle();
         assertThat(a.destination("inbox")).isNull();
+    }
+
+    @Test
+    void shouldAnnounceALentLinkOnlyToItsBorrowerUntilItCloses() throws IOException {
+        AccountLink hub = a.accounts.global().attach(HopKind.HUB, "", Login.ANONYMOUS, new LeafNode(a, ""));
+        hub.lendTo(Set.of("b"));
+        hub.onInterest(Subject.of("up"), null, 1);
+        cluster.settle();
+        assertThat(b.destination("up")).isNotNull();
+        assertThat(c.destination("up")).isNull();
+
+        cluster.stop(c);
+        MeshNode restarted = cluster.start("c");
+        cluster.awaitComplete();
+        assertThat(restarted.destination("up")).isNull();
+
+        hub.close();
+        MeshCluster.awaitThat(() -> b.destination("up") == null);
     }
 
     private static final class LeafNode implements LinkPeer {
