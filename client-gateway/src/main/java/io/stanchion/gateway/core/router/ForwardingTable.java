@@ -63,7 +63,8 @@ public final class ForwardingTable {
      * @param borrowers the IDs of nodes, by link
      */
     static boolean allowsLoan(IngressOrigin message, IngressOrigin subscription, Map<Long, Set<String>> borrowers) {
-        return isLent(message, subscription, borrowers) || isLent(subscription, message, borrowers);
+        return !borrowers.isEmpty()
+                && (isLent(message, subscription, borrowers) || isLent(subscription, message, borrowers));
     }
 
     private static boolean isLent(IngressOrigin hub, IngressOrigin far, Map<Long, Set<String>> borrowers) {

@@ -116,7 +116,7 @@ final class MessageFanOut {
     /** See {@link ForwardingTable#allowsLoan}. */
     void includeLoans(Map<Long, Set<String>> byLink) {
         borrowers = byLink;
-        if (origin.hop() == HopKind.HUB) {
+        if (origin.hop() == HopKind.HUB && !byLink.isEmpty()) { // a lookup allocates its key
             borrowersOfOrigin = byLink.getOrDefault(origin.link(), Set.of());
         }
     }
