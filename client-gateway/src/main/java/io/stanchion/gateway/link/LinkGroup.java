@@ -49,7 +49,9 @@ public record LinkGroup(String name, boolean hasServingNode) {
         String path = Stream.of(account, user, cluster, remoteAccount)
                 .map(part -> shortened(part.replace("%", "%25").replace("/", "%2F"), PART_LENGTH_MAX))
                 .collect(Collectors.joining("/"));
-        return new LinkGroup(DIALLING_HUB + path, true);
+        // Half of a surrogate pair would be another character in the log and on the other nodes.
+        String encodable = new String(path.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        return new LinkGroup(DIALLING_HUB + encodable, true);
     }
 
     /** Whether a user has opened these links. They must not affect other groups, or move the leadership. */

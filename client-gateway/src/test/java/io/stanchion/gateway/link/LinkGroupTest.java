@@ -1,5 +1,6 @@
 package io.stanchion.gateway.link;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashSet;
@@ -18,6 +19,16 @@ class LinkGroupTest {
                         LinkGroup.ofDiallingHub("A", "ann", "hub", "C"),
                         LinkGroup.ofDiallingHub("A", "eve", "hub", "B")))
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldHaveTheSameNameInTheLogAndOnOtherNodes() {
+        for (String cluster : List.of(
+                "half" + (char) 0xD800, "x" + Character.toString(0x1F600).repeat(50))) {
+            String name = LinkGroup.ofDiallingHub("A", "ann", cluster, "").name();
+
+            assertThat(new String(name.getBytes(UTF_8), UTF_8)).isEqualTo(name);
+        }
     }
 
     @Test
