@@ -29,7 +29,7 @@ final class HubLinkLoans {
     private final Set<LinkServingState> links;
     private final NodeMetadata facts;
 
-    /** The links of hubs to this node, from before their admission. */
+    /** The links of hubs to this node, from before they are established. */
     private final Map<Link, LinkGroup> own = new HashMap<>();
 
     /** The established link that this node offers for each hub. */
@@ -60,7 +60,7 @@ final class HubLinkLoans {
         this.facts = facts;
     }
 
-    /** Gives back the link that this node has borrowed for the hub, if any. The new link may be admitted when the result has completed. */
+    /** Gives back the link that this node has borrowed for the hub, if any. The new link may be established when the result has completed. */
     synchronized CompletableFuture<Void> replaceWith(Link link, LinkGroup hub) {
         own.put(link, hub);
         String linkId = borrowed.remove(hub);

@@ -85,7 +85,7 @@ public final class LinkServingCoordinator {
         }
     }
 
-    /** To be called before a hub that dials is admitted. The result completes when the node no longer uses another node's link to that hub. */
+    /** To be called before the link of a hub that dials is established. The result completes when the node no longer uses another node's link to that hub. */
     public CompletableFuture<Void> prepareForHub(Link link, LinkGroup hub) {
         startPolling();
         return loans.replaceWith(link, hub);

@@ -21,6 +21,7 @@ import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,11 +108,11 @@ final class AcceptedLeafDialect implements LinkDialect {
                         "the other server is a hub, and must reconnect once to learn the cluster name",
                         "",
                         CloseReason.CLIENT_CLOSED);
-            } else if (hello.isHub()) {
-                link.continueAfter(
-                        context.serving().prepareForHub(link, groupOfHub(hello)), () -> admit(hello, connect));
-            } else {
-                admit(hello, connect);
+            } else if (tryAdmit(hello)) {
+                link.continueAfter(endLoan(hello), () -> {
+                    establish(hello);
+                    warnOfJetStream(connect);
+                });
             }
         });
     }
@@ -121,11 +122,10 @@ final class AcceptedLeafDialect implements LinkDialect {
                 login.user().account(), login.stableIdentity(), hello.cluster(), hello.remoteAccount());
     }
 
-    private void admit(SpokeConnectOptions hello, LinkJson connect) {
-        if (tryAdmit(hello)) {
-            establish(hello);
-            warnOfJetStream(connect);
-        }
+    private CompletableFuture<Void> endLoan(SpokeConnectOptions hello) {
+        return hello.isHub()
+                ? context.serving().prepareForHub(link, groupOfHub(hello))
+                : CompletableFuture.completedFuture(null);
     }
 
     private void warnOfJetStream(LinkJson connect) {
@@ -250,7 +250,9 @@ final class AcceptedLeafDialect implements LinkDialect {
         Established present = Objects.requireNonNull(established);
         if (present.traffic.isLoop(line)) {
             present.traffic.failAsLoop();
-        } else if (line.weight() > 0 && present.rules.advertised().isViolatedByInterest(line.pattern())) {
+        } else if (line.weight() > 0
+                && !present.hello.isHub() // a hub announces all its interest, whatever it may receive
+                && present.rules.advertised().isViolatedByInterest(line.pattern())) {
             failAsViolation("Subscription", line.pattern());
         } else if (present.traffic.carries(line) && !present.interest.trySet(line, limits.subscriptionsMax())) {
             context.gateway()
@@ -274,9 +276,13 @@ final class AcceptedLeafDialect implements LinkDialect {
         }
     }
 
-    /** An older nats-server sends an imported stream to our wildcards if the list permits the stream's original subject. That is no lie. */
+    /**
+     * An older nats-server sends an imported stream to our wildcards if the list permits the stream's original subject. That is no lie. And as in
+     * nats-server, a hub keeps its link.
+     */
     private void onForbiddenMessage(Established present, Subject subject) {
-        if (present.hello.checksExportedSubjects() && present.rules.hasAnnouncedWiderPattern()) {
+        if (present.hello.isHub()
+                || (present.hello.checksExportedSubjects() && present.rules.hasAnnouncedWiderPattern())) {
             present.traffic.logDropped("Publish Violation", subject);
         } else {
             failAsViolation("Publish", subject);

@@ -558,7 +558,7 @@ class AcceptedLeafDialectTest {
 
     @Test
     void shouldGiveAUserThatClaimsToBeAHubNoMarkersAndNoMoreRights() throws Exception {
-        startHub(new Permissions(rules("open"), SubjectRules.ALL, 0, 0));
+        startHub(new Permissions(rules("open"), rules("news"), 0, 0));
         List<String> received = hub.subscribe("*");
         ScriptedPeer honest = link("honest", "");
         honest.say("LS+ $LDS.honest");
@@ -571,9 +571,11 @@ class AcceptedLeafDialectTest {
 
         assertThat(info).contains("'cluster':'hub'");
         assertThat(liar.sync()).contains("LS+ *").doesNotContain("LS+ $LDS.honest");
-        liar.publish("open", "secret");
-        liar.readAll();
+        liar.say("LS+ secret", "LS+ secret q 1", "LS+ news");
+        liar.publish("secret", "open");
+        liar.sync();
         assertThat(received).containsExactly("open");
+        assertThat(hub.interestOfLinks()).containsExactlyInAnyOrder("news", "$LDS.honest");
     }
 
     @Test

@@ -13,7 +13,11 @@ import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.security.tls.CertificateSelector;
 import io.stanchion.gateway.security.tls.CertifiedKey;
 import io.stanchion.gateway.security.tls.HostNames;
+import io.stanchion.proto.StanErrors;
 import io.stanchion.systemtests.fixture.RawNatsClient;
+import io.stanchion.systemtests.fixture.RawSession;
+import io.stanchion.systemtests.fixture.RawStanClient;
+import io.stanchion.systemtests.fixture.RawSubscription;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.Difference;
@@ -52,6 +56,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 @InSuite(Suite.LINKS)
 class LinkOptionsIT {
     private static final String SYSTEM = "accounts { SYS {} }, system_account: SYS\n";
+
+    private static final String EDGE_AND_SHOP = TestCluster.LONG_LOGIN_TIMEOUT + """
+            accounts {
+              EDGE {
+                users: [
+                  { user: edge, password: pw }
+                  { user: hub, password: pw, permissions { publish { deny: "local.>" }, subscribe { deny: "secret.>" } } }
+                ]
+                exports: [{ service: "edge.ask" }, { stream: "edge.news" }]
+                imports: [{ service { account: SHOP, subject: "shop.ask" } }, { stream { account: SHOP, subject: "shop.news" } }]
+              }
+              SHOP {
+                users: [{ user: shop, password: pw }]
+                exports: [{ service: "shop.ask" }, { stream: "shop.news" }]
+                imports: [{ service { account: EDGE, subject: "edge.ask" } }, { stream { account: EDGE, subject: "edge.news" } }]
+              }
+            }
+            """;
 
     private final int port = LoopbackPorts.free(5);
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -254,6 +276,99 @@ class LinkOptionsIT {
         RawNatsClient unlinked = connect(spoke.nodes().get(2));
         assertLinked(hub, unlinked);
         assertStoredOnce(hub, unlinked, "after");
+    }
+
+    @Test
+    void shouldApplyTheImportsQueueGroupsAndPermissionsOfAHubOnANodeWithoutALink() throws Exception {
+        TestCluster spoke = cluster(3, node -> EDGE_AND_SHOP + leafPort(port + node, "no_advertise: true"));
+        String login = "{ url: 'nats://%s:pw@127.0.0.1:%d', hub: %s }";
+        RawNatsClient hub = start(
+                Kind.REFERENCE,
+                "leafnodes { remotes: [%s, %s] }"
+                        .formatted(login.formatted("hub", port, true), login.formatted("hub", port + 1, true)));
+        RawNatsClient leaf = start(
+                Kind.REFERENCE, "leafnodes { remotes: [%s] }".formatted(login.formatted("edge", port + 2, false)));
+        int unlinked = spoke.nodes().get(2).clientPort();
+        RawNatsClient edge = closing(RawNatsClient.logIn(unlinked, "edge", "pw"));
+        RawNatsClient shop = closing(RawNatsClient.logIn(unlinked, "shop", "pw"));
+        await().until(() -> spoke.nodes().stream()
+                .allMatch(node -> node.page("/leafz").path("leafs").size() == 1));
+        assertLinked(hub, edge);
+        assertLinked(hub, leaf);
+
+        assertPassedOnce(shop, "shop.news", hub);
+        assertPassedOnce(hub, "edge.news", shop);
+        hub.answer("edge.ask");
+        assertPassedOnce(shop, "edge.ask", hub);
+        assertThat(request(shop, "edge.ask", "").headerBytes()).isZero();
+        shop.answer("shop.ask");
+        assertPassedOnce(hub, "shop.ask", shop);
+        assertThat(request(hub, "shop.ask", "").headerBytes()).isZero();
+
+        assertPassedOnce(hub, "down workers", edge);
+        assertPassedOnce(hub, "far workers", leaf);
+        assertPassedOnce(edge, "up workers", hub);
+        assertPassedOnce(leaf, "high workers", hub);
+
+        var atHub = hub.subscribe("*.plan");
+        var atEdge = edge.subscribe("*.plan");
+        awaitPath(edge, hub);
+        awaitPath(hub, edge);
+        edge.publishText("secret.plan", null, "");
+        hub.publishText("local.plan", null, "");
+        awaitPath(edge, hub);
+        awaitPath(hub, edge);
+        assertThat(atHub).extracting(RawNatsClient.RawMessage::subject).containsExactly("local.plan");
+        assertThat(atEdge).extracting(RawNatsClient.RawMessage::subject).containsExactly("secret.plan");
+
+        spoke.nodes().get(0).reload(text -> text.replace("secret.>", "other.>"));
+        spoke.nodes().get(1).reload(text -> text.replace("secret.>", "other.>"));
+        assertPassedOnce(edge, "secret.news", hub);
+    }
+
+    @Test
+    void shouldKeepABorrowedLinkWhileTheNodeRefusesAnOwnOne() throws Exception {
+        String account =
+                "accounts { A { users: [{ user: a, password: pw }], limits { max_leafnodes: 1 } } }, no_auth_user: a\n";
+        TestCluster spoke = cluster(3, node -> account + leafPort(port + node, "no_advertise: true"));
+        String hubCluster = "cluster { name: hub, listen: '127.0.0.1:%d' }\n";
+        RawNatsClient hub = start(Kind.REFERENCE, hubCluster.formatted(port + 3) + remote(port, "hub: true"));
+        RawNatsClient client = connect(spoke.nodes().get(1));
+        var up = hub.subscribe("up");
+        assertLinked(hub, client);
+
+        ReferenceServer refused = reference(hubCluster.formatted(port + 4) + remote(port + 1, "hub: true"));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            client.publishText("up", null, "");
+            RawNatsClient.take(up, "each message");
+            return refused.log().contains("maximum account active connections");
+        });
+    }
+
+    @Test
+    void shouldServeTheStreamingClientsOfARestrictedHubWhileTheLeaderHasNoLink() throws Exception {
+        String users = """
+                authorization { timeout: 30, users: [
+                  { user: hub, password: pw, permissions { channels { publish: "hub.*", subscribe: "hub.*" } } }
+                ] }
+                """;
+        TestCluster spoke = closing(
+                TestCluster.startWith(node -> users + leafPort(port + node, "no_advertise: true"), 3, List.of()));
+        TestNode follower = spoke.awaitFollower();
+        int dialled = port + spoke.nodes().indexOf(follower);
+        ReferenceServer hub = reference(
+                "leafnodes { remotes: [{ url: 'nats://hub:pw@127.0.0.1:%d', hub: true }] }".formatted(dialled));
+        await().until(() -> follower.page("/leafz").toString().contains("\"served\""));
+        RawStanClient client = closing(new RawStanClient(hub.port(), spoke.clusterId()));
+        assertThat(client.connect("far").getError()).isEmpty();
+        RawSession session = new RawSession(client, "far");
+
+        RawSubscription own = session.subscribe("hub.a", options -> options.setMaxInFlight(1));
+        session.publish("hub.a", "one", "two");
+        own.awaitNew("one");
+        own.ack(1);
+        own.awaitNew("two");
+        assertThat(session.refusedSubscribe("secret", options -> options)).isEqualTo(StanErrors.NOT_PERMITTED);
     }
 
     @ParameterizedTest
@@ -582,6 +697,23 @@ class LinkOptionsIT {
                         .isEqualTo("m" + i);
             }
         }
+    }
+
+    /** @param subscription a subject, perhaps followed by a queue group */
+    private static void assertPassedOnce(RawNatsClient from, String subscription, RawNatsClient to) throws IOException {
+        String subject = subscription.split(" ", 2)[0];
+        var received = to.subscribe(subscription);
+        await().until(() -> {
+            from.publishText(subject, null, "");
+            return !received.isEmpty();
+        });
+        for (int i = 0; i < 20; i++) {
+            from.publishText(subject, null, "m" + i);
+        }
+        await().untilAsserted(() -> assertThat(
+                        received.stream().filter(each -> each.payload().size() > each.headerBytes()))
+                .hasSize(20)
+                .doesNotHaveDuplicates());
     }
 
     private static void assertHidden(RawNatsClient subscriber, RawNatsClient middle, RawNatsClient publisher)
