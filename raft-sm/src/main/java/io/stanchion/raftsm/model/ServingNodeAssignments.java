@@ -9,8 +9,8 @@ import java.util.List;
  * carries a current epoch is applied. Changed by the apply thread; any thread may read.
  */
 public final class ServingNodeAssignments {
-    /** Names of removed links stay. Beyond this number the oldest assignment is dropped; the leader repeats it if its links still exist. */
-    static final int SIZE_MAX = 1024;
+    /** Names of removed links stay. Beyond this number, a new name replaces the assignment that the leader chooses, or else the oldest. */
+    public static final int SIZE_MAX = 1024;
 
     private final Runnable onChange;
 
@@ -55,11 +55,17 @@ public final class ServingNodeAssignments {
                 .orElse(0);
     }
 
-    /** Ends the current epoch of these links, and begins a new one. */
-    public void assign(String name, String nodeId, long incarnation) {
+    /** Whether the epoch is that of these links. If they have none and there is no room, the epoch of any other links will do. */
+    public boolean mayReplace(String name, long epoch) {
+        long own = epochOf(name);
+        return own == epoch || (own == 0 && all.size() == SIZE_MAX && admits(epoch));
+    }
+
+    /** Ends an epoch that these links {@link #mayReplace}, and begins a new one. */
+    public void assign(String name, String nodeId, long incarnation, long replaces) {
         List<LinkAssignment> next = new ArrayList<>(all);
         long epoch = next.isEmpty() ? 1 : next.get(next.size() - 1).epoch() + 1;
-        next.removeIf(assignment -> assignment.name().equals(name));
+        next.removeIf(assignment -> assignment.epoch() == replaces);
         if (next.size() == SIZE_MAX) {
             next.remove(0);
         }

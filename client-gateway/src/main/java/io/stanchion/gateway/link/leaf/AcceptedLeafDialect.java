@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
+import io.stanchion.gateway.link.LinkGroup;
 import io.stanchion.gateway.link.LinkServingState;
 import io.stanchion.gateway.link.status.LeafRole;
 import io.stanchion.gateway.link.status.LinkIdentity;
@@ -20,6 +21,7 @@ import io.stanchion.gateway.wire.NatsLineEncoder;
 import io.stanchion.limit.Limit;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,10 +109,23 @@ final class AcceptedLeafDialect implements LinkDialect {
                         "",
                         CloseReason.CLIENT_CLOSED);
             } else if (tryAdmit(hello)) {
-                establish(hello);
-                warnOfJetStream(connect);
+                link.continueAfter(endLoan(hello), () -> {
+                    establish(hello);
+                    warnOfJetStream(connect);
+                });
             }
         });
+    }
+
+    private LinkGroup groupOfHub(SpokeConnectOptions hello) {
+        return LinkGroup.ofDiallingHub(
+                login.user().account(), login.stableIdentity(), hello.cluster(), hello.remoteAccount());
+    }
+
+    private CompletableFuture<Void> endLoan(SpokeConnectOptions hello) {
+        return hello.isHub()
+                ? context.serving().prepareForHub(link, groupOfHub(hello))
+                : CompletableFuture.completedFuture(null);
     }
 
     private void warnOfJetStream(LinkJson connect) {
@@ -128,11 +143,6 @@ final class AcceptedLeafDialect implements LinkDialect {
     }
 
     private boolean tryAdmit(SpokeConnectOptions hello) {
-        String refusal = hello.isHub() ? context.serving().reversedLinks().refusalOfHub(identityOf(hello)) : "";
-        if (!refusal.isEmpty()) {
-            link.fail(refusal, refusal, CloseReason.PROTOCOL_VIOLATION);
-            return false;
-        }
         String name = hello.name().isEmpty() ? "link " + link.id() : hello.name();
         SpokeRegistry.Key wanted = new SpokeRegistry.Key(
                 login.user().account(), login.identity(), name, hello.cluster(), hello.remoteAccount());
@@ -191,8 +201,9 @@ final class AcceptedLeafDialect implements LinkDialect {
                 port.loopDetector(account.name()));
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
-        LinkServingState served = context.serving()
-                .open(link, role.peer(), role.isSpoke() ? account.name() : hello.cluster(), hello.name());
+        LinkServingState served = hello.isHub()
+                ? context.serving().open(link, role.peer(), groupOfHub(hello), hello.name())
+                : context.serving().open(link, role.peer(), hello.cluster(), hello.name());
         established = new Established(hello, account, rules, traffic, interest, served);
         rules.inboxWildcards().forEach(traffic::announce);
         traffic.start(served);
@@ -239,7 +250,9 @@ final class AcceptedLeafDialect implements LinkDialect {
         Established present = Objects.requireNonNull(established);
         if (present.traffic.isLoop(line)) {
             present.traffic.failAsLoop();
-        } else if (line.weight() > 0 && present.rules.advertised().isViolatedByInterest(line.pattern())) {
+        } else if (line.weight() > 0
+                && !present.hello.isHub() // a hub announces all its interest, whatever it may receive
+                && present.rules.advertised().isViolatedByInterest(line.pattern())) {
             failAsViolation("Subscription", line.pattern());
         } else if (present.traffic.carries(line) && !present.interest.trySet(line, limits.subscriptionsMax())) {
             context.gateway()
@@ -263,9 +276,13 @@ final class AcceptedLeafDialect implements LinkDialect {
         }
     }
 
-    /** An older nats-server sends an imported stream to our wildcards if the list permits the stream's original subject. That is no lie. */
+    /**
+     * An older nats-server sends an imported stream to our wildcards if the list permits the stream's original subject. That is no lie. And as in
+     * nats-server, a hub keeps its link.
+     */
     private void onForbiddenMessage(Established present, Subject subject) {
-        if (present.hello.checksExportedSubjects() && present.rules.hasAnnouncedWiderPattern()) {
+        if (present.hello.isHub()
+                || (present.hello.checksExportedSubjects() && present.rules.hasAnnouncedWiderPattern())) {
             present.traffic.logDropped("Publish Violation", subject);
         } else {
             failAsViolation("Publish", subject);

@@ -13,7 +13,11 @@ import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.security.tls.CertificateSelector;
 import io.stanchion.gateway.security.tls.CertifiedKey;
 import io.stanchion.gateway.security.tls.HostNames;
+import io.stanchion.proto.StanErrors;
 import io.stanchion.systemtests.fixture.RawNatsClient;
+import io.stanchion.systemtests.fixture.RawSession;
+import io.stanchion.systemtests.fixture.RawStanClient;
+import io.stanchion.systemtests.fixture.RawSubscription;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.Difference;
@@ -35,6 +39,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManager;
@@ -51,6 +56,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 @InSuite(Suite.LINKS)
 class LinkOptionsIT {
     private static final String SYSTEM = "accounts { SYS {} }, system_account: SYS\n";
+
+    private static final String EDGE_AND_SHOP = TestCluster.LONG_LOGIN_TIMEOUT + """
+            accounts {
+              EDGE {
+                users: [
+                  { user: edge, password: pw }
+                  { user: hub, password: pw, permissions { publish { deny: "local.>" }, subscribe { deny: "secret.>" } } }
+                ]
+                exports: [{ service: "edge.ask" }, { stream: "edge.news" }]
+                imports: [{ service { account: SHOP, subject: "shop.ask" } }, { stream { account: SHOP, subject: "shop.news" } }]
+              }
+              SHOP {
+                users: [{ user: shop, password: pw }]
+                exports: [{ service: "shop.ask" }, { stream: "shop.news" }]
+                imports: [{ service { account: EDGE, subject: "edge.ask" } }, { stream { account: EDGE, subject: "edge.news" } }]
+              }
+            }
+            """;
 
     private final int port = LoopbackPorts.free(5);
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -190,20 +213,162 @@ class LinkOptionsIT {
         awaitPath(spoke, client);
     }
 
+    /** At least one hub has no link to the leader, and one node has no link at all. */
     @Test
-    void shouldRefuseAHubWithoutALinkToTheServingNode() throws Exception {
+    void shouldServeHubsThatDialDifferentNodes() throws Exception {
+        TestCluster spoke = cluster(
+                3,
+                node -> "jetstream { domain: spoke }, mappings { 'm.*': 'mapped.$1' }\n"
+                        + leafPort(port + node, "no_advertise: true"));
+        List<RawNatsClient> clients = new ArrayList<>();
+        for (TestNode node : spoke.nodes()) {
+            clients.add(connect(node));
+        }
+        for (int i = 0; i < 2; i++) {
+            String name = "hub" + i;
+            RawNatsClient hub = start(
+                    Kind.REFERENCE,
+                    "jetstream { domain: %s, store_dir: '%s' }\n".formatted(name, directory.resolve(name))
+                            + remote(port + i, "hub: true"));
+            for (RawNatsClient client : clients) {
+                assertLinked(hub, client);
+            }
+            assertReceivedOnce(hub, clients, hub);
+            assertStoredOnce(hub, clients.get(0), name);
+            assertDelivered(hub, name);
+            assertMappedOnce(hub, clients.get(2), name);
+            assertMirrored(hub, clients.get(0), name);
+        }
+    }
+
+    @Test
+    void shouldRepeatNoMessageWhileAHubGainsAndLosesLinks() throws Exception {
         TestCluster spoke = cluster(3, node -> "jetstream {}\n" + leafPort(port + node, "no_advertise: true"));
-        RawNatsClient served = start(Kind.REFERENCE, remote(port, "hub: true"));
-        RawNatsClient client = connect(spoke.nodes().get(0));
-        assertStoredOnce(served, client);
+        String hubCluster =
+                "cluster { name: hub, listen: '127.0.0.1:%d', routes: ['nats://127.0.0.1:" + (port + 3) + "'] }\n";
+        RawNatsClient hub = start(Kind.REFERENCE, hubCluster.formatted(port + 3) + remote(port, "hub: true"));
+        RawNatsClient client = connect(spoke.nodes().get(1));
+        var down = client.subscribe("down");
+        var up = hub.subscribe("up");
+        assertLinked(hub, client);
 
-        reference(remote(port + 1, "hub: true")).awaitLog("give it a remote for each node");
+        reference(hubCluster.formatted(port + 4) + remote(port + 1, "hub: true"));
+        var ownLink = CompletableFuture.runAsync(() -> await().until(
+                        () -> !spoke.nodes().get(1).page("/leafz").path("leafs").isEmpty()));
+        await().pollInterval(Duration.ofMillis(1))
+                .during(Duration.ofMillis(500))
+                .until(() -> {
+                    hub.publishText("down", null, Nuid.next());
+                    client.publishText("up", null, Nuid.next());
+                    return ownLink.isDone();
+                });
+        ownLink.join();
+        assertLinked(hub, client);
+        for (var received : List.of(down, up)) {
+            assertThat(received)
+                    .extracting(each -> each.payload().toStringUtf8())
+                    .isNotEmpty()
+                    .doesNotHaveDuplicates();
+        }
+        assertStoredOnce(hub, client, "before");
 
-        assertThat(request(served, "s.later", "").payload().toStringUtf8()).contains("seq");
-        RawNatsClient complete = start(
+        spoke.nodes().get(0).stopAbruptly();
+        RawNatsClient unlinked = connect(spoke.nodes().get(2));
+        assertLinked(hub, unlinked);
+        assertStoredOnce(hub, unlinked, "after");
+    }
+
+    @Test
+    void shouldApplyTheImportsQueueGroupsAndPermissionsOfAHubOnANodeWithoutALink() throws Exception {
+        TestCluster spoke = cluster(3, node -> EDGE_AND_SHOP + leafPort(port + node, "no_advertise: true"));
+        String login = "{ url: 'nats://%s:pw@127.0.0.1:%d', hub: %s }";
+        RawNatsClient hub = start(
                 Kind.REFERENCE,
-                "leafnodes { remotes: %s }".formatted(List.of(entry(port, "hub: true"), entry(port + 1, "hub: true"))));
-        assertLinked(complete, connect(spoke.nodes().get(1)));
+                "leafnodes { remotes: [%s, %s] }"
+                        .formatted(login.formatted("hub", port, true), login.formatted("hub", port + 1, true)));
+        RawNatsClient leaf = start(
+                Kind.REFERENCE, "leafnodes { remotes: [%s] }".formatted(login.formatted("edge", port + 2, false)));
+        int unlinked = spoke.nodes().get(2).clientPort();
+        RawNatsClient edge = closing(RawNatsClient.logIn(unlinked, "edge", "pw"));
+        RawNatsClient shop = closing(RawNatsClient.logIn(unlinked, "shop", "pw"));
+        await().until(() -> spoke.nodes().stream()
+                .allMatch(node -> node.page("/leafz").path("leafs").size() == 1));
+        assertLinked(hub, edge);
+        assertLinked(hub, leaf);
+
+        assertPassedOnce(shop, "shop.news", hub);
+        assertPassedOnce(hub, "edge.news", shop);
+        hub.answer("edge.ask");
+        assertPassedOnce(shop, "edge.ask", hub);
+        assertThat(request(shop, "edge.ask", "").headerBytes()).isZero();
+        shop.answer("shop.ask");
+        assertPassedOnce(hub, "shop.ask", shop);
+        assertThat(request(hub, "shop.ask", "").headerBytes()).isZero();
+
+        assertPassedOnce(hub, "down workers", edge);
+        assertPassedOnce(hub, "far workers", leaf);
+        assertPassedOnce(edge, "up workers", hub);
+        assertPassedOnce(leaf, "high workers", hub);
+
+        var atHub = hub.subscribe("*.plan");
+        var atEdge = edge.subscribe("*.plan");
+        awaitPath(edge, hub);
+        awaitPath(hub, edge);
+        edge.publishText("secret.plan", null, "");
+        hub.publishText("local.plan", null, "");
+        awaitPath(edge, hub);
+        awaitPath(hub, edge);
+        assertThat(atHub).extracting(RawNatsClient.RawMessage::subject).containsExactly("local.plan");
+        assertThat(atEdge).extracting(RawNatsClient.RawMessage::subject).containsExactly("secret.plan");
+
+        spoke.nodes().get(0).reload(text -> text.replace("secret.>", "other.>"));
+        spoke.nodes().get(1).reload(text -> text.replace("secret.>", "other.>"));
+        assertPassedOnce(edge, "secret.news", hub);
+    }
+
+    @Test
+    void shouldKeepABorrowedLinkWhileTheNodeRefusesAnOwnOne() throws Exception {
+        String account =
+                "accounts { A { users: [{ user: a, password: pw }], limits { max_leafnodes: 1 } } }, no_auth_user: a\n";
+        TestCluster spoke = cluster(3, node -> account + leafPort(port + node, "no_advertise: true"));
+        String hubCluster = "cluster { name: hub, listen: '127.0.0.1:%d' }\n";
+        RawNatsClient hub = start(Kind.REFERENCE, hubCluster.formatted(port + 3) + remote(port, "hub: true"));
+        RawNatsClient client = connect(spoke.nodes().get(1));
+        var up = hub.subscribe("up");
+        assertLinked(hub, client);
+
+        ReferenceServer refused = reference(hubCluster.formatted(port + 4) + remote(port + 1, "hub: true"));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            client.publishText("up", null, "");
+            RawNatsClient.take(up, "each message");
+            return refused.log().contains("maximum account active connections");
+        });
+    }
+
+    @Test
+    void shouldServeTheStreamingClientsOfARestrictedHubWhileTheLeaderHasNoLink() throws Exception {
+        String users = """
+                authorization { timeout: 30, users: [
+                  { user: hub, password: pw, permissions { channels { publish: "hub.*", subscribe: "hub.*" } } }
+                ] }
+                """;
+        TestCluster spoke = closing(
+                TestCluster.startWith(node -> users + leafPort(port + node, "no_advertise: true"), 3, List.of()));
+        TestNode follower = spoke.awaitFollower();
+        int dialled = port + spoke.nodes().indexOf(follower);
+        ReferenceServer hub = reference(
+                "leafnodes { remotes: [{ url: 'nats://hub:pw@127.0.0.1:%d', hub: true }] }".formatted(dialled));
+        await().until(() -> follower.page("/leafz").toString().contains("\"served\""));
+        RawStanClient client = closing(new RawStanClient(hub.port(), spoke.clusterId()));
+        assertThat(client.connect("far").getError()).isEmpty();
+        RawSession session = new RawSession(client, "far");
+
+        RawSubscription own = session.subscribe("hub.a", options -> options.setMaxInFlight(1));
+        session.publish("hub.a", "one", "two");
+        own.awaitNew("one");
+        own.ack(1);
+        own.awaitNew("two");
+        assertThat(session.refusedSubscribe("secret", options -> options)).isEqualTo(StanErrors.NOT_PERMITTED);
     }
 
     @ParameterizedTest
@@ -534,6 +699,23 @@ class LinkOptionsIT {
         }
     }
 
+    /** @param subscription a subject, perhaps followed by a queue group */
+    private static void assertPassedOnce(RawNatsClient from, String subscription, RawNatsClient to) throws IOException {
+        String subject = subscription.split(" ", 2)[0];
+        var received = to.subscribe(subscription);
+        await().until(() -> {
+            from.publishText(subject, null, "");
+            return !received.isEmpty();
+        });
+        for (int i = 0; i < 20; i++) {
+            from.publishText(subject, null, "m" + i);
+        }
+        await().untilAsserted(() -> assertThat(
+                        received.stream().filter(each -> each.payload().size() > each.headerBytes()))
+                .hasSize(20)
+                .doesNotHaveDuplicates());
+    }
+
     private static void assertHidden(RawNatsClient subscriber, RawNatsClient middle, RawNatsClient publisher)
             throws IOException {
         String subject = Nuid.next();
@@ -545,19 +727,68 @@ class LinkOptionsIT {
     }
 
     private static void assertStoredOnce(RawNatsClient publisher, RawNatsClient admin) throws IOException {
+        assertStoredOnce(publisher, admin, "once");
+    }
+
+    private static void assertStoredOnce(RawNatsClient publisher, RawNatsClient admin, String token)
+            throws IOException {
         request(admin, "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.*\"]}");
-        var acks = publisher.subscribe("acks");
+        var acks = publisher.subscribe("acks." + token);
         await().until(() -> {
-            publisher.publishText("s.probe", "acks", "");
+            publisher.publishText("s.probe", "acks." + token, "");
             return acks.stream().anyMatch(ack -> ack.headerBytes() == 0);
         });
         for (int i = 0; i < 10; i++) {
-            request(publisher, "s.once", "");
+            request(publisher, "s." + token, "m" + i);
         }
-        assertThat(request(admin, "$JS.API.STREAM.INFO.S", "{\"subjects_filter\":\"s.once\"}")
+        assertThat(request(admin, "$JS.API.STREAM.INFO.S", "{\"subjects_filter\":\"s.%s\"}".formatted(token))
                         .payload()
                         .toStringUtf8())
-                .contains("\"s.once\":10");
+                .contains("\"s.%s\":10".formatted(token));
+    }
+
+    /** The hub reads the messages of {@link #assertStoredOnce} with a push consumer and with a pull. */
+    private static void assertDelivered(RawNatsClient hub, String token) throws IOException {
+        String config = "{\"stream_name\":\"S\",\"config\":{\"ack_policy\":\"explicit\",\"filter_subject\":\"s." + token
+                + "\"%s}}";
+        var pushed = hub.subscribe("push." + token);
+        var pulled = hub.subscribe("pull." + token);
+        request(
+                hub,
+                "$JS.spoke.API.CONSUMER.CREATE.S.push" + token,
+                config.formatted(",\"deliver_subject\":\"push." + token + "\""));
+        request(hub, "$JS.spoke.API.CONSUMER.CREATE.S.pull" + token, config.formatted(""));
+        hub.publishText("$JS.spoke.API.CONSUMER.MSG.NEXT.S.pull" + token, "pull." + token, "10");
+        for (var received : List.of(pushed, pulled)) {
+            for (int i = 0; i < 10; i++) {
+                assertThat(RawNatsClient.take(received, "a delivery").payload().toStringUtf8())
+                        .isEqualTo("m" + i);
+            }
+        }
+    }
+
+    private static void assertMappedOnce(RawNatsClient hub, RawNatsClient client, String token) throws IOException {
+        var received = client.subscribe("mapped." + token);
+        awaitPath(hub, client);
+        for (int i = 0; i < 10; i++) {
+            hub.publishText("m." + token, null, "m" + i);
+            assertThat(RawNatsClient.take(received, "a message").payload().toStringUtf8())
+                    .isEqualTo("m" + i);
+        }
+    }
+
+    private static void assertMirrored(RawNatsClient hub, RawNatsClient admin, String domain) throws IOException {
+        request(hub, "$JS.API.STREAM.CREATE.origin", "{\"name\":\"origin\"}");
+        request(hub, "origin", "");
+        request(
+                admin,
+                "$JS.API.STREAM.CREATE." + domain,
+                "{\"name\":\"%1$s\",\"mirror\":{\"name\":\"origin\",\"external\":{\"api\":\"$JS.%1$s.API\"}}}"
+                        .formatted(domain));
+        await().until(() -> request(admin, "$JS.API.STREAM.INFO." + domain, "")
+                .payload()
+                .toStringUtf8()
+                .contains("\"messages\":1,"));
     }
 
     private static RawNatsClient.RawMessage request(RawNatsClient client, String subject, String body)
