@@ -304,11 +304,12 @@ public final class Link {
     /**
      * Joins the link to an account until the link ends. Closes an earlier binding of that account.
      *
+     * @param cluster see {@link Account#attach}
      * @param accepts whether the other server may get a message; called on any thread
      */
     public LinkAccountBinding bind(
-            Account account, HopKind hop, String spokeCluster, Login user, Predicate<Message> accepts) {
-        LinkAccountBinding binding = new LinkAccountBinding(this, account, hop, spokeCluster, user, accepts);
+            Account account, HopKind hop, String cluster, Login user, Predicate<Message> accepts) {
+        LinkAccountBinding binding = new LinkAccountBinding(this, account, hop, cluster, user, accepts);
         LinkAccountBinding replaced = bindings.put(Subject.of(account.name()), binding);
         if (replaced != null) {
             replaced.close();
@@ -453,7 +454,7 @@ public final class Link {
         gateway.onSocketClosed(memory);
     }
 
-    LinkIdentity identity() {
+    public LinkIdentity identity() {
         return identity;
     }
 

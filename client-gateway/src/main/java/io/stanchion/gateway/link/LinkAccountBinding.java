@@ -76,13 +76,13 @@ public final class LinkAccountBinding {
     private String lastClusterName = "";
 
     LinkAccountBinding(
-            Link link, Account account, HopKind hop, String spokeCluster, Login login, Predicate<Message> accepts) {
+            Link link, Account account, HopKind hop, String cluster, Login login, Predicate<Message> accepts) {
         this.link = link;
         this.accepts = accepts;
         this.windows = link.output().windowsOf(account);
         this.nameOnWire = link.protocol().namesAccount() ? Subject.of(account.name()) : null;
         this.sender = new PublishingClient.Remote(login);
-        this.accountLink = account.attach(hop, spokeCluster, login, new Outlet());
+        this.accountLink = account.attach(hop, cluster, login, new Outlet());
         this.inbound = nameOnWire == null
                 ? null
                 : new InboundInterest(

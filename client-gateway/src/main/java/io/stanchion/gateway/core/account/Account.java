@@ -181,11 +181,11 @@ public final class Account {
     /**
      * Adds a link to another NATS server to this account.
      *
-     * @param spokeCluster the cluster name of a {@link HopKind#LEAF}; otherwise empty
+     * @param cluster the cluster name of a {@link HopKind#LEAF} or a {@link HopKind#SUPER_CLUSTER}; otherwise empty
      * @param login the identity of all clients behind the link
      */
-    public AccountLink attach(HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
-        AccountLink link = new AccountLink(this, kind, spokeCluster, login, peer);
+    public AccountLink attach(HopKind kind, String cluster, Login login, LinkPeer peer) {
+        AccountLink link = new AccountLink(this, kind, cluster, login, peer);
         links.add(link);
         link.subscribeToImports();
         return link;

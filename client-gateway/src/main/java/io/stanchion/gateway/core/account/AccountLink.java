@@ -5,6 +5,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.ForwardingTable;
 import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.HubTransit;
 import io.stanchion.gateway.core.router.InterestFilter;
 import io.stanchion.gateway.core.router.LinkInterestListener;
 import io.stanchion.gateway.core.router.LinkPeer;
@@ -37,10 +38,10 @@ public final class AccountLink implements AutoCloseable {
 
     private boolean isClosed;
 
-    AccountLink(Account account, HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
+    AccountLink(Account account, HopKind kind, String cluster, Login login, LinkPeer peer) {
         this.account = account;
         this.peer = peer;
-        this.link = new RouterLink(account.router(), kind, spokeCluster, login, peer);
+        this.link = new RouterLink(account.router(), kind, cluster, login, peer);
     }
 
     public Account account() {
@@ -130,9 +131,9 @@ public final class AccountLink implements AutoCloseable {
     }
 
     /** See {@link RouterLink#setTransit}. */
-    public synchronized void setTransit(boolean isOn) {
-        link.setTransit(isOn);
-        imports.forEach(imported -> imported.setTransit(isOn));
+    public synchronized void setTransit(HubTransit transit) {
+        link.setTransit(transit);
+        imports.forEach(imported -> imported.setTransit(transit));
     }
 
     /** See {@link RouterLink#renewPath}. */
@@ -181,7 +182,10 @@ public final class AccountLink implements AutoCloseable {
 
     private ImportedStreamLink subscribeTo(ImportedStream stream) {
         ImportedStreamLink imported = new ImportedStreamLink(stream, kind(), peer);
-        imported.setTransit(link.hasTransit());
+        HubTransit transit = link.transit();
+        if (transit != null) {
+            imported.setTransit(transit);
+        }
         link.interest().forEach((key, weight) -> imported.onInterestChanged(key.pattern(), key.queueGroup(), weight));
         return imported;
     }

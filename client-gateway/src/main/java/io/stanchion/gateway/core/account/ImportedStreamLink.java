@@ -8,6 +8,7 @@ import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.ExportFanOutLimiter;
 import io.stanchion.gateway.core.memory.ShrinkingMap;
 import io.stanchion.gateway.core.router.HopKind;
+import io.stanchion.gateway.core.router.HubTransit;
 import io.stanchion.gateway.core.router.LinkPeer;
 import io.stanchion.gateway.core.router.LoopMarker;
 import io.stanchion.gateway.core.router.RouterLink;
@@ -58,8 +59,8 @@ final class ImportedStreamLink implements LinkPeer {
         inExporter.onInterest(exported, queueGroup, "", weight);
     }
 
-    void setTransit(boolean isOn) {
-        inExporter.setTransit(isOn);
+    void setTransit(HubTransit transit) {
+        inExporter.setTransit(transit);
     }
 
     ImportedStream stream() {

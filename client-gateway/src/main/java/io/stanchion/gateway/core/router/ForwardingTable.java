@@ -9,6 +9,7 @@ import static io.stanchion.gateway.core.router.HopKind.SUPER_CLUSTER;
 
 import io.stanchion.gateway.core.SubscriptionScope;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -44,15 +45,18 @@ public final class ForwardingTable {
      * The exception for a spoke with gateways. A hub may send a message to each node, so only the serving node passes it on. Another cluster
      * sends it to one node.
      *
-     * @param transitHubs the links to hubs that are not part of a cycle
+     * @param transitHubs by the link to a hub
      */
     static boolean allowsTransit(
-            IngressOrigin message, IngressOrigin subscription, Set<Long> transitHubs, boolean isServed) {
-        return message.hop() == HUB
-                ? isServed && subscription.hop() == SUPER_CLUSTER && transitHubs.contains(message.link())
-                : message.hop() == SUPER_CLUSTER
-                        && subscription.hop() == HUB
-                        && transitHubs.contains(subscription.link());
+            IngressOrigin message, IngressOrigin subscription, Map<Long, HubTransit> transitHubs, boolean isServed) {
+        if (message.hop() == HUB && subscription.hop() == SUPER_CLUSTER) {
+            HubTransit transit = transitHubs.get(message.link());
+            return isServed && transit != null && !transit.notTo().contains(subscription.gatewayCluster());
+        } else if (message.hop() == SUPER_CLUSTER && subscription.hop() == HUB) {
+            HubTransit transit = transitHubs.get(subscription.link());
+            return transit != null && !transit.notFrom().contains(message.gatewayCluster());
+        }
+        return false;
     }
 
     private static boolean isSameLink(IngressOrigin one, IngressOrigin other) {

@@ -6,14 +6,19 @@ package io.stanchion.gateway.core.router;
  * @param kind the kind of link; {@link HopKind#LOCAL} for a client or service
  * @param link identifies the link on the node that has it; 0 if there is none
  * @param spokeCluster the cluster name of the leaf node that the message or subscription comes from; empty if there is none
+ * @param gatewayCluster the name of the cluster behind a gateway connection of this node; otherwise empty
  * @param isRelayed whether it has entered at another node, and has reached this node through the mesh
  */
-public record IngressOrigin(HopKind kind, long link, String spokeCluster, boolean isRelayed) {
+public record IngressOrigin(HopKind kind, long link, String spokeCluster, String gatewayCluster, boolean isRelayed) {
     /** A client or service of this node. */
     public static final IngressOrigin LOCAL = new IngressOrigin(HopKind.LOCAL, 0, "", false);
 
     /** A client or service of another node. */
     public static final IngressOrigin MESH = new IngressOrigin(HopKind.LOCAL, 0, "", true);
+
+    public IngressOrigin(HopKind kind, long link, String spokeCluster, boolean isRelayed) {
+        this(kind, link, spokeCluster, "", isRelayed);
+    }
 
     /** The way by which it has reached this node. */
     public HopKind hop() {
@@ -32,7 +37,7 @@ public record IngressOrigin(HopKind kind, long link, String spokeCluster, boolea
 
     /** The same link with the spoke cluster that a route has named. An empty name changes nothing. */
     IngressOrigin withSpokeCluster(String named) {
-        return named.isEmpty() ? this : new IngressOrigin(kind, link, named, isRelayed);
+        return named.isEmpty() ? this : new IngressOrigin(kind, link, named, gatewayCluster, isRelayed);
     }
 
     /** The origin of a message that this node publishes again. It may go everywhere, but not back to a leaf node that has sent it. */

@@ -22,8 +22,8 @@ final class LinkInterestView {
     private final boolean hasServices;
     private final boolean hasStreaming;
 
-    /** Whether this is a link to a hub whose messages this node passes to the gateways. */
-    private final boolean reachesGateways;
+    /** Null unless this is a link to a hub whose messages this node passes to the gateways. */
+    private final @Nullable HubTransit transit;
 
     /** Announced without a subscription, because the other server cannot know where their messages go. */
     private final Set<Subject> mappingSources;
@@ -36,7 +36,7 @@ final class LinkInterestView {
             InterestFilter filter,
             LinkServingMode mode,
             boolean hasStreaming,
-            boolean hasTransit,
+            @Nullable HubTransit transit,
             Set<Subject> mappingSources) {
         this.link = link;
         this.isBySpoke = isBySpoke;
@@ -44,7 +44,7 @@ final class LinkInterestView {
         this.filter = filter;
         this.hasServices = mode != LinkServingMode.OFF;
         this.hasStreaming = hasStreaming;
-        this.reachesGateways = hasTransit && hasServices;
+        this.transit = hasServices ? transit : null;
         this.mappingSources =
                 link.kind() == HopKind.LEAF || (link.kind() == HopKind.HUB && hasServices) ? mappingSources : Set.of();
     }
@@ -58,9 +58,12 @@ final class LinkInterestView {
     }
 
     LinkInterestView with(
-            InterestFilter changedFilter, LinkServingMode mode, boolean hasTransit, Set<Subject> changedSources) {
+            InterestFilter changedFilter,
+            LinkServingMode mode,
+            @Nullable HubTransit changedTransit,
+            Set<Subject> changedSources) {
         return new LinkInterestView(
-                link, isBySpoke, listener, changedFilter, mode, hasStreaming, hasTransit, changedSources);
+                link, isBySpoke, listener, changedFilter, mode, hasStreaming, changedTransit, changedSources);
     }
 
     void onChanged(Subject pattern, @Nullable Subject group, Members before, Members after) {
@@ -115,7 +118,7 @@ final class LinkInterestView {
     /** Only a leaf link needs interest to send a routed reply; other servers read the prefix. */
     private boolean isAnnounced(Subject pattern, @Nullable Subject group) {
         if (RoutedReplyPrefix.isReserved(pattern)
-                && ((link.kind() != HopKind.LEAF && !reachesGateways) || pattern.equals(Router.CLIENTS))) {
+                && ((link.kind() != HopKind.LEAF && transit == null) || pattern.equals(Router.CLIENTS))) {
             return false;
         }
         return filter.allows(pattern, group);
@@ -152,20 +155,25 @@ final class LinkInterestView {
         } else if (spoke.isEmpty()) {
             sum += reachable(members.local())
                     + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0);
-            if (sum == 0 && reachesGateways && linked.hasOtherCluster()) { // a queue group prefers this cluster
+            if (sum == 0 && reachesGateway(linked)) { // a queue group prefers this cluster
                 sum = group != null && (members.inMesh() > 0 || linked.hasOtherServerOfCluster()) ? 0 : 1;
             }
         }
         return (int) Math.min(sum, group == null || link.kind() == HopKind.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
     }
 
-    /** The transit markers of this cluster go to the gateways, and those of other clusters go to the hubs. */
+    private boolean reachesGateway(LinkQueueWeights linked) {
+        return transit != null && !transit.notTo().containsAll(linked.otherClusters());
+    }
+
+    /** Each transit marker of this cluster goes to the cluster that it names, and those of other clusters go to the hubs. */
     private boolean isAnnouncedForTransit(Subject pattern, Members members) {
         return LoopMarker.isOfTransit(pattern)
                 && (link.kind() == HopKind.HUB
-                        ? members.linked().hasOtherCluster()
+                        ? !members.linked().otherClusters().isEmpty()
                         : link.kind() == HopKind.SUPER_CLUSTER
-                                && members.local().size() + members.inMesh() > 0);
+                                && members.local().size() + members.inMesh() > 0
+                                && LoopMarker.isFor(link.gatewayCluster(), pattern));
     }
 
     private long reachable(LocalInterestList subscriptions) {

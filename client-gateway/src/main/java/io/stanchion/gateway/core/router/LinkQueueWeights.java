@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,8 @@ final class LinkQueueWeights {
     /** For the links of this node only. */
     private final Map<Long, long[]> byLink = new HashMap<>();
 
+    private final Set<String> otherClusters = new HashSet<>();
+
     @SuppressWarnings("EnumOrdinal") // an index of HOPS
     private LinkQueueWeights(List<LinkInterest> members) {
         for (LinkInterest each : members) {
@@ -29,6 +32,9 @@ final class LinkQueueWeights {
             total[hop] += each.weight();
             withoutLeafLinks[hop] += each.rank() == LinkInterest.Rank.LEAF_LINK ? 0 : each.weight();
             bySpokeCluster.computeIfAbsent(origin.spokeCluster(), added -> new long[HOPS.length])[hop] += each.weight();
+            if (origin.hop() == HopKind.SUPER_CLUSTER) {
+                otherClusters.add(origin.gatewayCluster());
+            }
             if (!origin.isRelayed()) {
                 byLink.computeIfAbsent(origin.link(), added -> new long[HOPS.length])[hop] += each.weight();
             }
@@ -59,9 +65,9 @@ final class LinkQueueWeights {
         return sum(leafLink, withoutLeafLinks);
     }
 
-    @SuppressWarnings("EnumOrdinal") // an index of HOPS
-    boolean hasOtherCluster() {
-        return total[HopKind.SUPER_CLUSTER.ordinal()] > 0;
+    /** The clusters behind gateways that have a member. */
+    Set<String> otherClusters() {
+        return otherClusters;
     }
 
     /** Whether a member is behind a route, or behind a leaf link of another node. */

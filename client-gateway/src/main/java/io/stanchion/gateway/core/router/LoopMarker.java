@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.Base62Hash;
 import io.stanchion.gateway.core.Subject;
 import java.util.UUID;
 
@@ -15,6 +16,10 @@ public final class LoopMarker {
     private static final Subject START = Subject.of(PREFIX);
     private static final Subject TRANSIT_START = Subject.of(PREFIX + "GW.");
     private static final Subject HUB_START = Subject.of(PREFIX + "HUB.");
+    private static final int CLUSTER_HASH_CHARS = 8;
+
+    /** Says that the announcing cluster is part of a cycle through one of its hubs. It travels like a marker {@link #ofHub of a hub}. */
+    public static final Subject IN_CYCLE = Subject.of(HUB_START + "cycle");
 
     private LoopMarker() {}
 
@@ -23,9 +28,18 @@ public final class LoopMarker {
         return pattern.startsWith(START);
     }
 
-    /** A marker that reveals a cycle through a hub and a gateway. It closes no link. */
-    public static Subject ofTransit(UUID id) {
-        return Subject.of(TRANSIT_START.toString() + id);
+    /** A marker that reveals a cycle through a hub and the gateway to one cluster. It closes no link. */
+    public static Subject ofTransit(String cluster, UUID id) {
+        return Subject.of(startOfTransit(cluster) + id);
+    }
+
+    /** See {@link #ofTransit}. */
+    static boolean isFor(String cluster, Subject transitMarker) {
+        return transitMarker.startsWith(Subject.of(startOfTransit(cluster)));
+    }
+
+    private static String startOfTransit(String cluster) {
+        return TRANSIT_START + Base62Hash.of(cluster, CLUSTER_HASH_CHARS) + ".";
     }
 
     /** A marker that names a hub. Anybody can compute it, so it travels only over a gateway connection between two Stanchion nodes. */
@@ -38,7 +52,7 @@ public final class LoopMarker {
         return pattern.startsWith(HUB_START);
     }
 
-    static boolean isOfTransit(Subject pattern) {
+    public static boolean isOfTransit(Subject pattern) {
         return pattern.startsWith(TRANSIT_START);
     }
 }

@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class MessageFanOut {
     private boolean reachesServices;
     private boolean reachesStreaming = true;
     private boolean reachesLinks;
-    private Set<Long> transitHubs = Set.of();
+    private Map<Long, HubTransit> transitHubs = Map.of();
     private long interestNanos = Router.ALL_INTEREST;
     private boolean isTaken;
     private @Nullable MessageTrace trace;
@@ -104,7 +103,7 @@ final class MessageFanOut {
     }
 
     /** See {@link ForwardingTable#allowsTransit}. */
-    void includeTransit(Set<Long> hubs) {
+    void includeTransit(Map<Long, HubTransit> hubs) {
         transitHubs = hubs;
     }
 

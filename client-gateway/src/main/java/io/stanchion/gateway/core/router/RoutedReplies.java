@@ -7,6 +7,7 @@ import io.stanchion.gateway.core.memory.MemoryCharge;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,13 +158,15 @@ final class RoutedReplies {
         return prefix != null && RoutedReplyPrefix.isSameCluster(prefix, routed);
     }
 
-    /** Sends a routed reply to the cluster that it names, if this node has a gateway connection to that cluster. */
-    boolean tryForwardToGateway(Message routed, IngressOrigin origin) {
+    /** Sends a routed reply to the cluster that it names, if this node has a gateway connection to that cluster, and may use it. */
+    boolean tryForwardToGateway(Message routed, IngressOrigin origin, Predicate<IngressOrigin> isAllowed) {
         for (LinkInterest each : table.trie()
                 .at(RoutedReplyPrefix.patternOfCluster(routed.subject()))
                 .links()
                 .plain()) {
-            if (each.origin().hop() == HopKind.SUPER_CLUSTER && each.next().accepts(routed)) {
+            if (each.origin().hop() == HopKind.SUPER_CLUSTER
+                    && isAllowed.test(each.origin())
+                    && each.next().accepts(routed)) {
                 each.next().forward(routed, List.of(), origin);
                 return true;
             }
@@ -172,7 +175,8 @@ final class RoutedReplies {
     }
 
     private boolean tryForward(Message routed, IngressOrigin origin) {
-        if (ForwardingTable.row(origin.hop()).contains(HopKind.SUPER_CLUSTER) && tryForwardToGateway(routed, origin)) {
+        if (ForwardingTable.row(origin.hop()).contains(HopKind.SUPER_CLUSTER)
+                && tryForwardToGateway(routed, origin, gateway -> true)) {
             return true; // a hub may announce the same prefix
         }
         NextHop next = isForThisCluster(routed.subject()) ? server(routed, origin) : cluster(routed, origin);

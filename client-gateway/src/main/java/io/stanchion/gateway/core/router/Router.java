@@ -22,6 +22,7 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +82,10 @@ public final class Router implements MessageBus {
     private final ConcurrentMap<Integer, Long> latestTerms = new ConcurrentHashMap<>();
 
     /** See {@link ForwardingTable#allowsTransit}. */
-    private final Set<Long> transitHubs = ConcurrentHashMap.newKeySet();
+    private final Map<Long, HubTransit> transitHubs = new ConcurrentHashMap<>();
+
+    /** See {@link IngressOrigin#gatewayCluster}; by link. */
+    private final Map<Long, String> gatewayClusters = new ConcurrentHashMap<>();
 
     private volatile StreamingAccessRules streaming = StreamingAccessRules.NONE;
     private volatile boolean sharesRequests;
@@ -378,9 +383,9 @@ public final class Router implements MessageBus {
             return deliver(message, interests, queueGroups, origin, services, null);
         }
         if (origin.hop() == HopKind.HUB) {
-            return services == LinkServingMode.SERVED
-                    && transitHubs.contains(origin.link())
-                    && replies.tryForwardToGateway(message, origin);
+            boolean isServed = services == LinkServingMode.SERVED;
+            return replies.tryForwardToGateway(
+                    message, origin, gateway -> ForwardingTable.allowsTransit(origin, gateway, transitHubs, isServed));
         }
         Message reply = replies.receive(message, origin);
         return reply != null
@@ -537,9 +542,17 @@ public final class Router implements MessageBus {
         return !trie().at(pattern).links().isEmpty();
     }
 
-    /** Whether a cluster behind a gateway has announced plain interest in exactly this pattern. */
-    public boolean isAnnouncedByOtherCluster(Subject pattern) {
-        return trie().at(pattern).members(null).linked().hasOtherCluster();
+    /** The clusters behind gateways that have announced plain interest in exactly this pattern. */
+    public Set<String> clustersAnnouncing(Subject pattern) {
+        return trie().at(pattern).members(null).linked().otherClusters();
+    }
+
+    /** The clusters to which this node can send. An {@link #observe observer} sees a change as one of {@link RoutedReplyPrefix#patternOfCluster}. */
+    public Set<String> otherClusters() {
+        return gatewayClusters.values().stream()
+                .filter(name -> clustersAnnouncing(RoutedReplyPrefix.patternOfCluster(name))
+                        .contains(name))
+                .collect(Collectors.toSet());
     }
 
     public StreamingAccessRules streaming() {
@@ -746,8 +759,12 @@ public final class Router implements MessageBus {
         return table;
     }
 
-    Set<Long> transitHubs() {
+    Map<Long, HubTransit> transitHubs() {
         return transitHubs;
+    }
+
+    Map<Long, String> gatewayClusters() {
+        return gatewayClusters;
     }
 
     RoutedReplies replies() {

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -61,14 +60,20 @@ public final class RouterLink implements AutoCloseable {
         }
     }
 
-    /** @param spokeCluster the cluster name of a leaf node; otherwise empty */
-    public RouterLink(Router router, HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
+    /** @param cluster the cluster name of a leaf node, or the name of the cluster behind a gateway; otherwise empty */
+    public RouterLink(Router router, HopKind kind, String cluster, Login login, LinkPeer peer) {
         if (kind == HopKind.LOCAL || kind == HopKind.MESH) {
             throw new IllegalArgumentException("not a kind of link: " + kind);
         }
         this.router = router;
         this.table = router.table();
-        this.origin = new IngressOrigin(kind, NUMBERS.incrementAndGet(), spokeCluster, false);
+        long number = NUMBERS.incrementAndGet();
+        if (kind == HopKind.SUPER_CLUSTER) {
+            this.origin = new IngressOrigin(kind, number, "", cluster, false);
+            router.gatewayClusters().put(number, cluster);
+        } else {
+            this.origin = new IngressOrigin(kind, number, cluster, false);
+        }
         this.login = login;
         this.outgoing = new Outgoing(peer);
         this.serviceMode = ForwardingTable.initialServiceMode(kind);
@@ -177,14 +182,14 @@ public final class RouterLink implements AutoCloseable {
                 filter,
                 serviceMode,
                 router.offersStreamingToLinks(),
-                hasTransit(),
+                transit(),
                 router.mappingSources()));
     }
 
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */
     public synchronized void changeFilter(InterestFilter filter) {
         if (view != null) {
-            show(view.with(filter, serviceMode, hasTransit(), router.mappingSources()));
+            show(view.with(filter, serviceMode, transit(), router.mappingSources()));
         }
     }
 
@@ -211,19 +216,18 @@ public final class RouterLink implements AutoCloseable {
         boolean changesAnnouncements = (mode == LinkServingMode.OFF) != (serviceMode == LinkServingMode.OFF);
         serviceMode = mode;
         if (view != null && changesAnnouncements) {
-            show(view.with(view.filter(), mode, hasTransit(), router.mappingSources()));
+            show(view.with(view.filter(), mode, transit(), router.mappingSources()));
         }
     }
 
-    /** Whether messages pass between this hub and the gateways, see {@link ForwardingTable#allowsTransit}. */
-    public boolean hasTransit() {
-        return router.transitHubs().contains(origin.link());
+    /** Null unless messages pass between this hub and the gateways, see {@link ForwardingTable#allowsTransit}. */
+    public @Nullable HubTransit transit() {
+        return router.transitHubs().get(origin.link());
     }
 
     /** Announces the difference before it returns. */
-    public synchronized void setTransit(boolean isOn) {
-        Set<Long> hubs = router.transitHubs();
-        boolean hasChanged = (isOn && !isClosed) ? hubs.add(origin.link()) : hubs.remove(origin.link());
+    public synchronized void setTransit(HubTransit transit) {
+        boolean hasChanged = !isClosed && !transit.equals(router.transitHubs().put(origin.link(), transit));
         if (hasChanged && view != null) {
             changeFilter(view.filter());
         }
@@ -251,6 +255,7 @@ public final class RouterLink implements AutoCloseable {
     public synchronized void close(Executor removals) {
         isClosed = true;
         router.transitHubs().remove(origin.link());
+        router.gatewayClusters().remove(origin.link());
         if (view != null) {
             table.remove(view);
         }

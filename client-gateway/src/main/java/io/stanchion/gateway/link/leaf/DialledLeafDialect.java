@@ -160,7 +160,8 @@ final class DialledLeafDialect implements LinkDialect {
         Account account = context.accounts().named(remote.account());
         DialledLeafRules rules =
                 new DialledLeafRules(account, remote, info.text("remote_account"), hubImports, hubExports);
-        String cluster = SpokeConnectOptions.clusterOf(info, identity.serverName());
+        String cluster =
+                role.isSpoke() && !mayHideCycle(info) ? "" : SpokeConnectOptions.clusterOf(info, identity.serverName());
         LeafForwarder traffic =
                 new LeafForwarder(context, link, account, role, cluster, info.text("remote_account"), rules, loops);
         // Not named by its URLs, which may differ between our nodes.
@@ -171,6 +172,11 @@ final class DialledLeafDialect implements LinkDialect {
         traffic.start(served);
         hub.onEstablished();
         context.jetStreamWarnings().onLeafLink(link, account, info.text("domain"));
+    }
+
+    /** Only a cluster of nats-servers can keep both the markers and the server ID of its other spokes from this node. */
+    private static boolean mayHideCycle(LinkJson info) {
+        return !LinkContext.isOfStanchion(info) && !info.text("cluster").isEmpty();
     }
 
     /** New permissions take effect through a new link, on which both sides announce all their interest again. */

@@ -50,7 +50,7 @@ final class LeafForwarder implements InterestFilter {
     /** Null unless this is a link to a hub, and the node has gateways. */
     private final @Nullable GatewayTransit transit;
 
-    /** @param cluster of the other server */
+    /** @param cluster of the other server; for a hub, see {@link GatewayTransit} */
     LeafForwarder(
             LinkContext context,
             Link link,
@@ -85,7 +85,7 @@ final class LeafForwarder implements InterestFilter {
     void start(LinkServingState served) {
         announce(loops.marker());
         if (transit != null) {
-            announce(transit.linkMarker());
+            transit.start();
         }
         binding.announce(this);
         binding.setSender(served.attach(binding.accountLink(), rules.login(), rules.permissions()));
@@ -121,8 +121,8 @@ final class LeafForwarder implements InterestFilter {
 
     @Override
     public boolean allows(Subject pattern, @Nullable Subject group) {
-        if (transit != null && pattern.equals(transit.linkMarker())) {
-            return false; // announced for as long as the link lasts
+        if (transit != null && transit.isOwnMarker(pattern)) {
+            return false; // announced by the transit
         }
         return LeafSubjectPermissions.isProtocolInterest(pattern)
                 || (!isLocal(pattern) && rules.announces(pattern, group));

@@ -115,7 +115,7 @@ abstract sealed class ClusterLink implements LinkDialect permits InboundLink, Ou
         return link.bind(
                 account,
                 HopKind.SUPER_CLUSTER,
-                "",
+                peer.name(),
                 Login.ANONYMOUS,
                 message -> sendsAll || !isForOwnJetStream(message.subject()));
     }

@@ -26,6 +26,7 @@ import io.stanchion.testkit.AuditLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,6 +50,11 @@ class LinkForwardingTest {
 
     private RecordingLink leaf(String spokeCluster) {
         return new RecordingLink(account, HopKind.LEAF, spokeCluster);
+    }
+
+    private RecordingLink gateway(String cluster) {
+        return new RecordingLink(account, HopKind.SUPER_CLUSTER, cluster)
+                .subscribe(RoutedReplyPrefix.patternOfCluster(cluster).toString());
     }
 
     private SubscriptionHandle subscribe(String pattern, String group, SubscriptionScope scope) {
@@ -89,7 +95,7 @@ class LinkForwardingTest {
         RecordingLink hub = link(HopKind.HUB).announcing().subscribe("up.*");
         RecordingLink far =
                 link(HopKind.SUPER_CLUSTER).announcing().subscribe("down.*").join("jobs", "q", 1);
-        hub.link.setTransit(true);
+        hub.link.setTransit(HubTransit.ALL);
         hub.publish("down.standby");
         far.publish("up.standby");
         assertThat(hub.announced).isEmpty();
@@ -101,13 +107,47 @@ class LinkForwardingTest {
         assertThat(hub.announced).containsOnlyKeys("down.*", "jobs q");
         link(HopKind.ROUTE).join("jobs", "q", 1);
         assertThat(hub.announced).containsOnlyKeys("down.*");
-
-        hub.link.setTransit(false);
-        hub.publish("down.cycle");
-        far.publish("up.cycle");
-        assertThat(hub.announced).isEmpty();
         assertThat(far.sent).containsExactly("down.served", "jobs [q]");
         assertThat(hub.sent).containsExactly("up.standby");
+    }
+
+    @Test
+    void shouldLeaveOnlyTheNamedClustersOutOfTheTransitOfAHub() {
+        RecordingLink hub = link(HopKind.HUB).announcing().subscribe("up.*");
+        hub.link.setServiceMode(LinkServingMode.SERVED);
+        hub.link.setTransit(HubTransit.ALL);
+        RecordingLink linked =
+                gateway("linked").subscribe("all").subscribe("own").join("jobs", "q", 1);
+        RecordingLink muted = gateway("muted").subscribe("all");
+        RecordingLink third = gateway("third").subscribe("all").join("jobs", "q", 1);
+        third.roundTripNanos = 1;
+        String toLinked = RoutedReplyPrefix.of("linked", "server") + "inbox";
+        String toThird = RoutedReplyPrefix.of("third", "server") + "inbox";
+
+        hub.link.setTransit(new HubTransit(Set.of("linked"), Set.of("linked", "muted")));
+        List.of("all", "own", toLinked, toThird).forEach(hub::publish);
+        hub.publish("jobs", "q");
+        linked.publish("up.linked");
+        muted.publish("up.muted");
+        third.publish("up.third");
+
+        assertThat(hub.announced).containsKeys("all", "jobs q").doesNotContainKey("own");
+        assertThat(linked.sent).isEmpty();
+        assertThat(muted.sent).containsExactly("all");
+        assertThat(third.sent).containsExactly("all", toThird, "jobs [q]");
+        assertThat(hub.sent).containsExactly("up.third");
+    }
+
+    @Test
+    void shouldAnnounceATransitMarkerOnlyToTheClusterThatItNames() {
+        Subject marker = LoopMarker.ofTransit("east", new UUID(0, 0));
+        RecordingLink east = gateway("east").announcing();
+        RecordingLink west = gateway("west").announcing();
+
+        subscribe(marker.toString(), null, SubscriptionScope.CLUSTER);
+
+        assertThat(east.announced).containsOnlyKeys(marker.toString());
+        assertThat(west.announced).isEmpty();
     }
 
     @Test

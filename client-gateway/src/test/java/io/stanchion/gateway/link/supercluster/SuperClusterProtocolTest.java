@@ -108,11 +108,23 @@ class SuperClusterProtocolTest {
         Subject ofNear = RoutedReplyPrefix.patternOfCluster("near");
         Subject marker = LoopMarker.ofHub(new UUID(0, 0));
 
-        accept(port, info("far"), "RS+ A " + ofFar, "RS- A " + ofFar, "RS+ A " + ofNear, "RS+ A " + marker)
+        accept(
+                        port,
+                        info("far"),
+                        "RS+ A " + ofFar,
+                        "RS- A " + ofFar,
+                        "RS+ A " + ofNear,
+                        "RS+ A " + marker,
+                        "RS+ A " + LoopMarker.IN_CYCLE)
                 .sync();
 
-        assertThat(List.of(ofFar, ofNear, marker))
-                .filteredOn(node.server.accounts().named("A").router()::isAnnouncedByOtherCluster)
+        assertThat(List.of(ofFar, ofNear, marker, LoopMarker.IN_CYCLE))
+                .filteredOn(pattern -> !node.server
+                        .accounts()
+                        .named("A")
+                        .router()
+                        .clustersAnnouncing(pattern)
+                        .isEmpty())
                 .containsExactly(ofFar);
     }
 

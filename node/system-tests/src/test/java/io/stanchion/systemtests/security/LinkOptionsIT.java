@@ -32,10 +32,13 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -52,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LinkOptionsIT {
     private static final String SYSTEM = "accounts { SYS {} }, system_account: SYS\n";
 
-    private final int port = LoopbackPorts.free(5);
+    private final int port = LoopbackPorts.free(8);
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
     @TempDir
@@ -144,8 +147,7 @@ class LinkOptionsIT {
 
     @ParameterizedTest
     @CsvSource({"REFERENCE, '', REFERENCE", "OURS, '', REFERENCE", "REFERENCE, isolate: true, OURS"})
-    void shouldPassNothingBetweenAHubAndAGatewayWhileTheyFormACycle(Kind hubKind, String ofHub, Kind farKind)
-            throws Exception {
+    void shouldPassNothingBetweenAHubAndAnotherOfItsSpokes(Kind hubKind, String ofHub, Kind farKind) throws Exception {
         RawNatsClient hub = start(hubKind, leafPort(port, ofHub));
         TestNode node = cluster(1, index -> remote(port, "") + gateway("near", port + 2, "far", port + 1, ""))
                 .nodes()
@@ -168,6 +170,67 @@ class LinkOptionsIT {
             started.pop().close();
         }
         awaitPath(hub, start(Kind.REFERENCE, ofFar));
+    }
+
+    /** With nats-server as both spokes, the third cluster also gets two copies, and the other messages circulate. */
+    @ParameterizedTest
+    @CsvSource({"OURS, '', false", "REFERENCE, isolate: true, false", "REFERENCE, isolate: true, true"})
+    void shouldJoinAHubWithTwoSpokesToAThirdCluster(Kind hubKind, String ofHub, boolean hasTwoServers)
+            throws Exception {
+        RawNatsClient hub = start(hubKind, leafPort(port, ofHub) + (hasTwoServers ? hubServer(0) : ""));
+        if (hasTwoServers) {
+            awaitPath(hub, start(hubKind, leafPort(port + 1, ofHub) + hubServer(1)));
+        }
+        RawNatsClient third = start(Kind.REFERENCE, member(2, 3));
+        RawNatsClient east = start(Kind.OURS, member(0, 3) + remote(port, ""));
+        RawNatsClient west = start(Kind.OURS, member(1, 3) + remote(hasTwoServers ? port + 1 : port, ""));
+        awaitPaths(List.of(east, west, third));
+        awaitPaths(List.of(east, hub));
+        awaitPaths(List.of(west, hub));
+
+        awaitCopies(hub, Map.of(third, 2));
+        int atSpoke = hasTwoServers ? 2 : 1; // these might be two hubs with one name
+        awaitCopies(hub, Map.of(hub, 1, east, atSpoke, west, atSpoke, third, 2));
+        awaitCopies(third, Map.of(hub, 1, east, atSpoke));
+        third.answer("service");
+        await().until(() -> request(hub, "service", "").headerBytes() == 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldPassOnTheMessagesOfTwoHubsWithOneName(Kind kind) throws Exception {
+        RawNatsClient first = start(kind, leafPort(port, "") + "cluster { name: hub }");
+        RawNatsClient second = start(kind, leafPort(port + 1, "") + "cluster { name: hub }");
+        RawNatsClient east = start(Kind.OURS, member(0, 2) + remote(port, ""));
+        RawNatsClient west = start(Kind.OURS, member(1, 2) + remote(port + 1, ""));
+        awaitPaths(List.of(east, west));
+        awaitPaths(List.of(east, first));
+        awaitPaths(List.of(west, second));
+
+        // See Difference.GATEWAY_INTEREST_AT_HUB: two clusters of nats-servers with one name might be one hub.
+        awaitCopies(first, Map.of(east, 1, west, 1, second, kind == Kind.OURS ? 1 : 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetNoMessageCirculateThroughTwoHubsWithTwoSpokesEach(boolean doHubsDial) throws Exception {
+        List<RawNatsClient> spokes = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            spokes.add(start(
+                    Kind.OURS, member(i, 4) + (doHubsDial ? leafPort(port + i, "") : remote(port + i / 2, ""))));
+        }
+        List<RawNatsClient> hubs = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            List<String> both = List.of(entry(port + 2 * i, "hub: true"), entry(port + 2 * i + 1, "hub: true"));
+            hubs.add(
+                    start(Kind.REFERENCE, doHubsDial ? "leafnodes { remotes: " + both + " }" : leafPort(port + i, "")));
+        }
+        awaitPaths(spokes);
+        for (int i = 0; i < 4; i++) {
+            awaitPaths(List.of(spokes.get(i), hubs.get(i / 2)));
+        }
+
+        awaitCopies(hubs.get(0), Map.of(spokes.get(0), 1, spokes.get(1), 1, spokes.get(2), 2, spokes.get(3), 2));
     }
 
     @Test
@@ -534,6 +597,36 @@ class LinkOptionsIT {
         }
     }
 
+    /** Waits until each subscriber gets this number of copies of ten messages in a row. A surplus copy would arrive among the later ones. */
+    private static void awaitCopies(RawNatsClient publisher, Map<RawNatsClient, Integer> copies) throws IOException {
+        String subject = Nuid.next();
+        Map<RawNatsClient, BlockingQueue<RawNatsClient.RawMessage>> queues = new HashMap<>();
+        for (RawNatsClient subscriber : copies.keySet()) {
+            queues.put(subscriber, subscriber.subscribe(subject));
+        }
+        List<String> sent = new ArrayList<>();
+        await().untilAsserted(() -> {
+            sent.add(Nuid.next());
+            publisher.publishText(subject, null, sent.get(sent.size() - 1));
+            assertThat(sent).hasSizeGreaterThan(20);
+            for (String earlier : sent.subList(sent.size() - 20, sent.size() - 10)) {
+                queues.forEach((subscriber, received) -> assertThat(received.stream()
+                                .filter(message ->
+                                        message.payload().toStringUtf8().equals(earlier))
+                                .count())
+                        .isEqualTo((long) copies.get(subscriber)));
+            }
+        });
+    }
+
+    private static void awaitPaths(List<RawNatsClient> clients) throws IOException {
+        for (RawNatsClient from : clients) {
+            for (RawNatsClient to : clients) {
+                awaitPath(from, to);
+            }
+        }
+    }
+
     private static void assertHidden(RawNatsClient subscriber, RawNatsClient middle, RawNatsClient publisher)
             throws IOException {
         String subject = Nuid.next();
@@ -616,6 +709,22 @@ class LinkOptionsIT {
     private static String gateway(String name, int own, String otherName, int other, String more) {
         return "gateway { name: %s, listen: '127.0.0.1:%d', gateways: [%s], %s }\n"
                 .formatted(name, own, entry(other, "name: " + otherName), more);
+    }
+
+    /** One of several clusters that all have gateways to each other. */
+    private String member(int index, int clusters) {
+        List<String> all = IntStream.range(0, clusters)
+                .mapToObj(each -> entry(port + 4 + each, "name: c" + each))
+                .toList();
+        return SYSTEM
+                + "gateway { name: c%d, listen: '127.0.0.1:%d', gateways: %s }\n"
+                        .formatted(index, port + 4 + index, all);
+    }
+
+    /** One of two routed servers. */
+    private String hubServer(int index) {
+        return "cluster { name: hub, listen: '127.0.0.1:%d', routes: ['nats://127.0.0.1:%d'] }\n"
+                .formatted(port + 2 + index, port + 3 - index);
     }
 
     private String tls(TestCertificate authority, String more) throws IOException {
