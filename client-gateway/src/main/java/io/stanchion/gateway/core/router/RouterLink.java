@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -308,9 +309,17 @@ public final class RouterLink implements AutoCloseable {
         /** Other servers know no recipients, so they would pass the message to any subscriber. */
         private boolean isForAnotherUser(Message message) {
             AuthorizedRecipient recipient = message.recipient();
-            return recipient != null
-                    && !recipient.isOfStreaming()
-                    && !router.resolve(recipient).includes(login);
+            return recipient != null && !router.resolve(recipient).includes(login) && !isHeartbeatToInbox(message);
+        }
+
+        /**
+         * A restricted publisher may have reconnected to the other server, and would lose its session without heartbeats. They are empty, and the
+         * only streaming messages with a reply subject. A custom prefix does not count, because any subject with an ID looks like such an inbox.
+         */
+        private static boolean isHeartbeatToInbox(Message message) {
+            String prefix =
+                    message.isForStreamingUser() && message.reply() != null ? InboxPrefix.of(message.subject()) : null;
+            return prefix != null && (prefix.isEmpty() || prefix.equals(InboxPrefix.DEFAULT));
         }
 
         @Override

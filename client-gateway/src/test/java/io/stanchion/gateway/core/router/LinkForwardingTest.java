@@ -452,7 +452,7 @@ class LinkForwardingTest {
     void shouldNotSendADeliveryToALinkIfItsInboxIsTheSubjectOfARequest() {
         router.guardWith(new FixedStreamingGuard(List.of(Subject.of("_STAN.pub.>"))));
         RecordingLink partition = link(HopKind.ROUTE).subscribe(">");
-        AuthorizedRecipient ann = new AuthorizedRecipient(new Login("ann", true));
+        AuthorizedRecipient ann = new AuthorizedRecipient(new Login("ann", false));
 
         for (String inbox : List.of("_STAN.pub.secret", "inbox")) {
             router.publish(new MessagePage(Subject.of(inbox), new byte[1], new int[] {1}, Term.of(1), ann));
@@ -460,6 +460,24 @@ class LinkForwardingTest {
         }
 
         assertThat(partition.sent).containsExactly("inbox", "inbox");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROUTE", "SUPER_CLUSTER"})
+    void shouldSendOtherServersNoStreamingTrafficOfARestrictedUserButHeartbeatsToAnInbox(HopKind kind) {
+        RecordingLink server = link(kind).subscribe(">");
+        Login ann = new Login("ann", true);
+        Subject inbox = Subject.of("_INBOX.other");
+        AuthorizedRecipient subscription = new AuthorizedRecipient(ann, "orders", "", "ack");
+
+        router.publish(new MessagePage(inbox, new byte[1], new int[] {1}, Term.of(1), subscription));
+        router.publish(new Message(inbox, null, 0, Unpooled.EMPTY_BUFFER, Term.of(1), null, subscription));
+        router.publish(Message.to(ann, inbox, null, Unpooled.EMPTY_BUFFER));
+        router.publish(
+                Message.to(ann, Subject.of("$JS.API.STREAM.DELETE.S"), Subject.of("beat"), Unpooled.EMPTY_BUFFER));
+        router.publish(Message.to(ann, inbox, Subject.of("beat"), Unpooled.EMPTY_BUFFER));
+
+        assertThat(server.sent).containsExactly("_INBOX.other beat");
     }
 
     @Test

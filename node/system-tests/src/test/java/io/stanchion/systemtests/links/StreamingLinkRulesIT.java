@@ -132,6 +132,42 @@ class StreamingLinkRulesIT {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"ROUTE", "SUPER_CLUSTER"})
+    void shouldDeliverNothingForARestrictedUserToAnInboxBehindALink(LinkKind kind) throws Exception {
+        String users = """
+                authorization { timeout: 30, users: [
+                  { user: eve, password: pw, permissions { channels { publish: own, subscribe: own } } }
+                ] }
+                no_auth_user: eve
+                """;
+        int serverPort = LoopbackPorts.free(1);
+        int nodePort = LoopbackPorts.free(1);
+        try (LinkedCluster linked = LinkedCluster.start(
+                        kind,
+                        Version.LATEST,
+                        withLogin(kind.ofServer(serverPort, List.of(nodePort))),
+                        index -> users + withLogin(kind.ofNode(nodePort, serverPort)),
+                        1,
+                        List.of());
+                RawStanClient near =
+                        client(linked, linked.cluster().awaitLeader().clientPort());
+                RawStanClient far = client(linked, linked.reference().port())) {
+            RawSession victim = open(far, "victim");
+            RawSubscription orders = victim.subscribe("orders", options -> options);
+            RawSession eve = open(near, "eve");
+            var own = near.nats().subscribe(orders.inbox()); // the leader delivers only if the user has a subscriber
+
+            near.subscribe(
+                    RawStanClient.subscription("eve", "own", orders.inbox()).build());
+            eve.publish("own", "forged");
+            RawStanClient.take(own);
+            victim.publish("orders", "genuine");
+
+            orders.awaitNew("genuine");
+        }
+    }
+
+    @ParameterizedTest
     @EnumSource(Version.class)
     void shouldApplyTheDenyListsOfARemoteToChannels(Version version) throws Exception {
         int port = LoopbackPorts.free(1);
@@ -293,6 +329,11 @@ class StreamingLinkRulesIT {
                 assertThat(received.all().get(i).getData()).isEqualTo(payloads.get(i));
             }
         }
+    }
+
+    private static String withLogin(String link) {
+        return link.replace("nats://", "nats://link:pw@")
+                .replace("listen:", "authorization { user: link, password: pw, timeout: 30 }\nlisten:");
     }
 
     private static SubscriptionOptions fromFirst() {
