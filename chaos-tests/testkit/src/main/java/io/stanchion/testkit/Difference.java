@@ -713,8 +713,8 @@ public enum Difference {
             "A second link would duplicate messages, and the messages of such a hub would reach no stream."),
     GATEWAY_INTEREST_AT_HUB(
             Area.LINKS,
-            "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Returns their replies only if the spoke subscribes to the reply subject too. Each server passes on what it receives, so messages circulate for ever if two clusters are spokes of one hub.",
-            "[Keeps the hub up to date](leaf-nodes.md#a-spoke-with-gateways), and passes each message on once in each cluster. Also returns any reply that is sent within two seconds. While another cluster also reaches that hub, warns, and passes nothing between the hub and that cluster, which uses its own link. In a cycle, or if two hubs of nats-servers have one cluster name, also keeps the messages of some other clusters from the hub.",
+            "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Returns their replies only if the spoke subscribes to the reply subject too. Each server passes on what it receives, so messages circulate for ever if two clusters are spokes of one hub and both links permit them.",
+            "[Keeps the hub up to date](leaf-nodes.md#a-spoke-with-gateways), and passes each message on once in each cluster. Also returns any reply that is sent within two seconds. While another cluster also reaches that hub, warns, and passes nothing between the hub and that cluster, which uses its own link. The exception is the hub's messages for a Stanchion cluster that dials the hub and may not import everything. In a cycle, or if two hubs of nats-servers have one cluster name, also keeps the messages of some other clusters from the hub.",
             "Delivery must not depend on the order of connections, and messages must not circulate."),
     LINK_COMPRESSION(
             Area.LINKS,

@@ -21,6 +21,9 @@ public final class LoopMarker {
     /** Says that the announcing cluster is part of a cycle through one of its hubs. It travels like a marker {@link #ofHub of a hub}. */
     public static final Subject IN_CYCLE = Subject.of(HUB_START + "cycle");
 
+    /** Also says that its link to that hub denies some messages, so the other spokes should pass the hub's messages on. It returns none to the hub. */
+    public static final Subject LIMITED_IN_CYCLE = Subject.of(HUB_START + "limited");
+
     private LoopMarker() {}
 
     /** Whether this is the marker of any server. */

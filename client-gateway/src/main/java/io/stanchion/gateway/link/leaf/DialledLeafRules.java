@@ -79,6 +79,11 @@ final class DialledLeafRules implements LeafRules {
         return LeafSubjectPermissions.permitsInterest(imports, pattern, group);
     }
 
+    /** Whether some messages of the hub may not cross this link. */
+    boolean limitsImports() {
+        return !imports.equals(SubjectRules.ALL);
+    }
+
     /** Whether interest of the hub counts. The hub does not know {@code deny_exports}, so it also announces other interest. */
     boolean takesInterest(Subject pattern) {
         return LeafSubjectPermissions.isProtocolInterest(pattern)

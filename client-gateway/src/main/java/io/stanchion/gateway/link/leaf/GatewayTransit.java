@@ -14,6 +14,7 @@ import io.stanchion.gateway.link.status.LinkIdentity;
 import io.stanchion.gateway.link.wire.InterestLine;
 import io.stanchion.limit.RateLimitedLogger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -36,6 +36,7 @@ final class GatewayTransit {
     private final Link link;
     private final AccountLink hub;
     private final Router router;
+    private final boolean limitsImports;
     private final UUID id = UUID.randomUUID();
 
     /** One marker for each other cluster. That cluster passes it to its hubs, so in a cycle our hub announces it to us. */
@@ -54,17 +55,16 @@ final class GatewayTransit {
     /** The clusters that also reach this hub, or a hub with its name. */
     private Set<String> suspected = Set.of();
 
-    /** Null unless this link announces {@link LoopMarker#IN_CYCLE}. */
-    private @Nullable SubscriptionHandle cycleSubscription;
+    /** Empty unless this link announces {@link LoopMarker#IN_CYCLE}. */
+    private final List<SubscriptionHandle> cycleSubscriptions = new ArrayList<>();
 
-    /**
-     * @param user the login of a hub that dials, because any user can claim the name of a hub; otherwise empty
-     * @param hubCluster empty if the other markers reveal each cycle through this hub
-     */
-    GatewayTransit(Link link, AccountLink hub, String user, String hubCluster, String hubAccount) {
+    /** @param hubCluster empty if the other markers reveal each cycle through this hub */
+    GatewayTransit(Link link, AccountLink hub, LeafRules rules, String hubCluster, String hubAccount) {
         this.link = link;
         this.hub = hub;
         this.router = hub.account().router();
+        this.limitsImports = rules instanceof DialledLeafRules dialled && dialled.limitsImports();
+        String user = rules.login().user(); // of a hub that dials, because any user can claim the name of a hub
         String account = LinkIdentity.printable(hubAccount);
         this.serverMarker = markerOf("server", user, link.identity().serverId(), account);
         this.nameMarker = hubCluster.isEmpty() ? serverMarker : markerOf("cluster", user, hubCluster, account);
@@ -92,6 +92,7 @@ final class GatewayTransit {
                 || pattern.equals(serverMarker)
                 || pattern.equals(nameMarker)
                 || pattern.equals(LoopMarker.IN_CYCLE)
+                || pattern.equals(LoopMarker.LIMITED_IN_CYCLE)
                 || RoutedReplyPrefix.isReserved(pattern);
         if (isRelevant && !isUpdateDue.getAndSet(true)) {
             link.execute(this::update);
@@ -106,8 +107,7 @@ final class GatewayTransit {
         clusters.stream()
                 .filter(cluster -> hub.hasAnnounced(LoopMarker.ofTransit(cluster, id)))
                 .forEach(linked::add);
-        // A name proves nothing, so it stops only the messages to the hub. That suffices, because the other cluster
-        // does the same.
+        // A name proves nothing, so it stops only messages to the hub. The other cluster does the same.
         Set<String> found = new TreeSet<>(router.clustersAnnouncing(nameMarker));
         found.addAll(linked);
         if (!suspected.containsAll(found)) {
@@ -118,6 +118,7 @@ final class GatewayTransit {
                     found);
         }
         suspected = found;
+        linked.removeAll(router.clustersAnnouncing(LoopMarker.LIMITED_IN_CYCLE));
         hub.setTransit(found.isEmpty() ? HubTransit.ALL : new HubTransit(linked, excludedSenders(clusters)));
         announceCycle(!found.isEmpty() && link.isDialled());
     }
@@ -150,11 +151,14 @@ final class GatewayTransit {
     }
 
     private void announceCycle(boolean isOn) {
-        if (isOn && cycleSubscription == null) {
-            cycleSubscription = subscribe(LoopMarker.IN_CYCLE, SubscriptionScope.NODE);
-        } else if (!isOn && cycleSubscription != null) {
-            cycleSubscription.close();
-            cycleSubscription = null;
+        if (!isOn) {
+            cycleSubscriptions.forEach(SubscriptionHandle::close);
+            cycleSubscriptions.clear();
+        } else if (cycleSubscriptions.isEmpty()) {
+            cycleSubscriptions.add(subscribe(LoopMarker.IN_CYCLE, SubscriptionScope.NODE));
+            if (limitsImports) {
+                cycleSubscriptions.add(subscribe(LoopMarker.LIMITED_IN_CYCLE, SubscriptionScope.NODE));
+            }
         }
     }
 

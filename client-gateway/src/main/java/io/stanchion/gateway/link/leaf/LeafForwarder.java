@@ -73,7 +73,7 @@ final class LeafForwarder implements InterestFilter {
                 link.bind(account, role.peer(), role.isSpoke() ? "" : cluster, rules.subscriberLogin(), this::sends);
         binding.expectMqttCopies(copy -> rules.announces(copy, null));
         this.transit = role.isSpoke() && router.isInSuperCluster()
-                ? new GatewayTransit(link, binding.accountLink(), rules.login().user(), cluster, otherAccount)
+                ? new GatewayTransit(link, binding.accountLink(), rules, cluster, otherAccount)
                 : null;
     }
 

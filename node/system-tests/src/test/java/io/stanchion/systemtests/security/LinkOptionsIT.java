@@ -196,6 +196,18 @@ class LinkOptionsIT {
         await().until(() -> request(hub, "service", "").headerBytes() == 0);
     }
 
+    @Test
+    void shouldPassTheMessagesOfAHubToASpokeWhoseOwnLinkDeniesThem() throws Exception {
+        RawNatsClient hub = start(Kind.REFERENCE, leafPort(port, ""));
+        RawNatsClient east = start(Kind.OURS, member(0, 2) + remote(port, ""));
+        RawNatsClient west = start(Kind.OURS, member(1, 2) + remote(port, "deny_imports: '*'"));
+        awaitPaths(List.of(east, west));
+        awaitPaths(List.of(east, hub));
+        awaitPath(west, hub);
+
+        awaitCopies(hub, Map.of(hub, 1, east, 1, west, 1));
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldPassOnTheMessagesOfTwoHubsWithOneName(Kind kind) throws Exception {
