@@ -211,8 +211,10 @@ class LinkOptionsIT {
     @ParameterizedTest
     @EnumSource
     void shouldPassOnTheMessagesOfTwoHubsWithOneName(Kind kind) throws Exception {
-        RawNatsClient first = start(kind, leafPort(port, "") + "cluster { name: hub }");
-        RawNatsClient second = start(kind, leafPort(port + 1, "") + "cluster { name: hub }");
+        String named =
+                "cluster { name: hub, listen: '127.0.0.1:%d', " + (kind == Kind.OURS ? "nats_routes: true }" : "}");
+        RawNatsClient first = start(kind, leafPort(port, "") + named.formatted(port + 2));
+        RawNatsClient second = start(kind, leafPort(port + 1, "") + named.formatted(port + 3));
         RawNatsClient east = start(Kind.OURS, member(0, 2) + remote(port, ""));
         RawNatsClient west = start(Kind.OURS, member(1, 2) + remote(port + 1, ""));
         awaitPaths(List.of(east, west));
