@@ -22,8 +22,8 @@ final class LinkInterestView {
     private final boolean hasServices;
     private final boolean hasStreaming;
 
-    /** Whether this is a link to a hub whose messages this node passes to the gateways. */
-    private final boolean reachesGateways;
+    /** Null unless this is a link to a hub whose messages this node passes to the gateways. */
+    private final @Nullable HubTransit transit;
 
     /** Announced without a subscription, because the other server cannot know where their messages go. */
     private final Set<Subject> mappingSources;
@@ -39,7 +39,7 @@ final class LinkInterestView {
             InterestFilter filter,
             LinkServingMode mode,
             boolean hasStreaming,
-            boolean hasTransit,
+            @Nullable HubTransit transit,
             Set<Subject> mappingSources,
             Set<String> borrowers) {
         this.link = link;
@@ -48,7 +48,7 @@ final class LinkInterestView {
         this.filter = filter;
         this.hasServices = mode != LinkServingMode.OFF;
         this.hasStreaming = hasStreaming;
-        this.reachesGateways = hasTransit && hasServices;
+        this.transit = hasServices ? transit : null;
         this.mappingSources =
                 link.kind() == HopKind.LEAF || (link.kind() == HopKind.HUB && hasServices) ? mappingSources : Set.of();
         this.borrowers = borrowers;
@@ -65,7 +65,7 @@ final class LinkInterestView {
     LinkInterestView with(
             InterestFilter changedFilter,
             LinkServingMode mode,
-            boolean hasTransit,
+            @Nullable HubTransit changedTransit,
             Set<Subject> changedSources,
             Set<String> changedBorrowers) {
         return new LinkInterestView(
@@ -75,7 +75,7 @@ final class LinkInterestView {
                 changedFilter,
                 mode,
                 hasStreaming,
-                hasTransit,
+                changedTransit,
                 changedSources,
                 changedBorrowers);
     }
@@ -130,7 +130,7 @@ final class LinkInterestView {
     /** Only a leaf link needs interest to send a routed reply; other servers read the prefix. */
     private boolean isAnnounced(Subject pattern, @Nullable Subject group) {
         if (RoutedReplyPrefix.isReserved(pattern)
-                && ((link.kind() != HopKind.LEAF && !reachesGateways) || pattern.equals(Router.CLIENTS))) {
+                && ((link.kind() != HopKind.LEAF && transit == null) || pattern.equals(Router.CLIENTS))) {
             return false;
         }
         return filter.allows(pattern, group);
@@ -168,20 +168,25 @@ final class LinkInterestView {
             sum += reachable(members.local())
                     + (ForwardingTable.allows(link, IngressOrigin.MESH) ? members.inMesh() : 0)
                     + (borrowers.isEmpty() ? 0 : members.at(borrowers));
-            if (sum == 0 && reachesGateways && linked.hasOtherCluster()) { // a queue group prefers this cluster
+            if (sum == 0 && reachesGateway(linked)) { // a queue group prefers this cluster
                 sum = group != null && (members.inMesh() > 0 || linked.hasOtherServerOfCluster()) ? 0 : 1;
             }
         }
         return (int) Math.min(sum, group == null || link.kind() == HopKind.SUPER_CLUSTER ? 1 : LinkInterest.WEIGHT_MAX);
     }
 
-    /** The transit markers of this cluster go to the gateways, and those of other clusters go to the hubs. */
+    private boolean reachesGateway(LinkQueueWeights linked) {
+        return transit != null && !transit.notTo().containsAll(linked.otherClusters());
+    }
+
+    /** Each transit marker of this cluster goes to the cluster that it names, and those of other clusters go to the hubs. */
     private boolean isAnnouncedForTransit(Subject pattern, Members members) {
         return LoopMarker.isOfTransit(pattern)
                 && (link.kind() == HopKind.HUB
-                        ? members.linked().hasOtherCluster()
+                        ? !members.linked().otherClusters().isEmpty()
                         : link.kind() == HopKind.SUPER_CLUSTER
-                                && members.local().size() + members.inMesh() > 0);
+                                && members.local().size() + members.inMesh() > 0
+                                && LoopMarker.isFor(link.gatewayCluster(), pattern));
     }
 
     private long reachable(LinkQueueWeights linked) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.core.router;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,8 @@ final class LinkQueueWeights {
     /** For the leaf links of other nodes. */
     private final Map<String, Long> byNode = new HashMap<>();
 
+    private final Set<String> otherClusters = new HashSet<>();
+
     @SuppressWarnings("EnumOrdinal") // an index of HOPS
     private LinkQueueWeights(List<LinkInterest> members) {
         for (LinkInterest each : members) {
@@ -31,6 +34,9 @@ final class LinkQueueWeights {
             total[hop] += each.weight();
             withoutLeafLinks[hop] += each.rank() == LinkInterest.Rank.LEAF_LINK ? 0 : each.weight();
             bySpokeCluster.computeIfAbsent(origin.spokeCluster(), added -> new long[HOPS.length])[hop] += each.weight();
+            if (origin.hop() == HopKind.SUPER_CLUSTER) {
+                otherClusters.add(origin.gatewayCluster());
+            }
             if (!origin.isRelayed()) {
                 byLink.computeIfAbsent(origin.link(), added -> new long[HOPS.length])[hop] += each.weight();
             } else if (origin.kind() == HopKind.LEAF) {
@@ -72,9 +78,9 @@ final class LinkQueueWeights {
         return sum(leafLink, withoutLeafLinks);
     }
 
-    @SuppressWarnings("EnumOrdinal") // an index of HOPS
-    boolean hasOtherCluster() {
-        return total[HopKind.SUPER_CLUSTER.ordinal()] > 0;
+    /** The clusters behind gateways that have a member. */
+    Set<String> otherClusters() {
+        return otherClusters;
     }
 
     /** Whether a member is behind a route, or behind a leaf link of another node. */

@@ -37,7 +37,7 @@ final class MessageFanOut {
     private boolean reachesServices;
     private boolean reachesStreaming = true;
     private boolean reachesLinks;
-    private Set<Long> transitHubs = Set.of();
+    private Map<Long, HubTransit> transitHubs = Map.of();
     private Map<Long, Set<String>> borrowers = Map.of();
 
     /** The nodes that a message of a hub reaches, because its link is lent to them. */
@@ -109,7 +109,7 @@ final class MessageFanOut {
     }
 
     /** See {@link ForwardingTable#allowsTransit}. */
-    void includeTransit(Set<Long> hubs) {
+    void includeTransit(Map<Long, HubTransit> hubs) {
         transitHubs = hubs;
     }
 

@@ -34,6 +34,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,10 @@ public final class Router implements MessageBus {
     private final ConcurrentMap<Integer, Long> latestTerms = new ConcurrentHashMap<>();
 
     /** See {@link ForwardingTable#allowsTransit}. */
-    private final Set<Long> transitHubs = ConcurrentHashMap.newKeySet();
+    private final Map<Long, HubTransit> transitHubs = new ConcurrentHashMap<>();
+
+    /** See {@link IngressOrigin#gatewayCluster}; by link. */
+    private final Map<Long, String> gatewayClusters = new ConcurrentHashMap<>();
 
     /** See {@link ForwardingTable#allowsLoan}. */
     private final Map<Long, Set<String>> borrowers = new ConcurrentHashMap<>();
@@ -383,9 +387,9 @@ public final class Router implements MessageBus {
             return deliver(message, interests, queueGroups, origin, services, null);
         }
         if (origin.hop() == HopKind.HUB) {
-            return services == LinkServingMode.SERVED
-                    && transitHubs.contains(origin.link())
-                    && replies.tryForwardToGateway(message, origin);
+            boolean isServed = services == LinkServingMode.SERVED;
+            return replies.tryForwardToGateway(
+                    message, origin, gateway -> ForwardingTable.allowsTransit(origin, gateway, transitHubs, isServed));
         }
         Message reply = replies.receive(message, origin);
         return reply != null
@@ -543,9 +547,17 @@ public final class Router implements MessageBus {
         return !trie().at(pattern).links().isEmpty();
     }
 
-    /** Whether a cluster behind a gateway has announced plain interest in exactly this pattern. */
-    public boolean isAnnouncedByOtherCluster(Subject pattern) {
-        return trie().at(pattern).members(null).linked().hasOtherCluster();
+    /** The clusters behind gateways that have announced plain interest in exactly this pattern. */
+    public Set<String> clustersAnnouncing(Subject pattern) {
+        return trie().at(pattern).members(null).linked().otherClusters();
+    }
+
+    /** The clusters to which this node can send. An {@link #observe observer} sees a change as one of {@link RoutedReplyPrefix#patternOfCluster}. */
+    public Set<String> otherClusters() {
+        return gatewayClusters.values().stream()
+                .filter(name -> clustersAnnouncing(RoutedReplyPrefix.patternOfCluster(name))
+                        .contains(name))
+                .collect(Collectors.toSet());
     }
 
     public StreamingAccessRules streaming() {
@@ -754,12 +766,16 @@ public final class Router implements MessageBus {
         return table;
     }
 
-    Set<Long> transitHubs() {
+    Map<Long, HubTransit> transitHubs() {
         return transitHubs;
     }
 
     Map<Long, Set<String>> borrowers() {
         return borrowers;
+    }
+
+    Map<Long, String> gatewayClusters() {
+        return gatewayClusters;
     }
 
     RoutedReplies replies() {

@@ -1,5 +1,6 @@
 package io.stanchion.gateway.core.router;
 
+import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessagePage;
 import io.stanchion.gateway.core.Subject;
@@ -62,14 +63,20 @@ public final class RouterLink implements AutoCloseable {
         }
     }
 
-    /** @param spokeCluster the cluster name of a leaf node; otherwise empty */
-    public RouterLink(Router router, HopKind kind, String spokeCluster, Login login, LinkPeer peer) {
+    /** @param cluster the cluster name of a leaf node, or the name of the cluster behind a gateway; otherwise empty */
+    public RouterLink(Router router, HopKind kind, String cluster, Login login, LinkPeer peer) {
         if (kind == HopKind.LOCAL || kind == HopKind.MESH) {
             throw new IllegalArgumentException("not a kind of link: " + kind);
         }
         this.router = router;
         this.table = router.table();
-        this.origin = new IngressOrigin(kind, NUMBERS.incrementAndGet(), spokeCluster, false);
+        long number = NUMBERS.incrementAndGet();
+        if (kind == HopKind.SUPER_CLUSTER) {
+            this.origin = new IngressOrigin(kind, number, "", cluster, false, "");
+            router.gatewayClusters().put(number, cluster);
+        } else {
+            this.origin = new IngressOrigin(kind, number, cluster, false);
+        }
         this.login = login;
         this.outgoing = new Outgoing(peer);
         this.serviceMode = ForwardingTable.initialServiceMode(kind);
@@ -185,7 +192,7 @@ public final class RouterLink implements AutoCloseable {
                 filter,
                 serviceMode,
                 router.offersStreamingToLinks(),
-                hasTransit(),
+                transit(),
                 router.mappingSources(),
                 borrowers));
     }
@@ -193,7 +200,7 @@ public final class RouterLink implements AutoCloseable {
     /** Announces the difference before it returns. Has no effect before {@link #announce}. */
     public synchronized void changeFilter(InterestFilter filter) {
         if (view != null) {
-            show(view.with(filter, serviceMode, hasTransit(), router.mappingSources(), borrowers));
+            show(view.with(filter, serviceMode, transit(), router.mappingSources(), borrowers));
         }
     }
 
@@ -220,19 +227,18 @@ public final class RouterLink implements AutoCloseable {
         boolean changesAnnouncements = (mode == LinkServingMode.OFF) != (serviceMode == LinkServingMode.OFF);
         serviceMode = mode;
         if (view != null && changesAnnouncements) {
-            show(view.with(view.filter(), mode, hasTransit(), router.mappingSources(), borrowers));
+            show(view.with(view.filter(), mode, transit(), router.mappingSources(), borrowers));
         }
     }
 
-    /** Whether messages pass between this hub and the gateways, see {@link ForwardingTable#allowsTransit}. */
-    public boolean hasTransit() {
-        return router.transitHubs().contains(origin.link());
+    /** Null unless messages pass between this hub and the gateways, see {@link ForwardingTable#allowsTransit}. */
+    public @Nullable HubTransit transit() {
+        return router.transitHubs().get(origin.link());
     }
 
     /** Announces the difference before it returns. */
-    public synchronized void setTransit(boolean isOn) {
-        Set<Long> hubs = router.transitHubs();
-        boolean hasChanged = (isOn && !isClosed) ? hubs.add(origin.link()) : hubs.remove(origin.link());
+    public synchronized void setTransit(HubTransit transit) {
+        boolean hasChanged = !isClosed && !transit.equals(router.transitHubs().put(origin.link(), transit));
         if (hasChanged && view != null) {
             changeFilter(view.filter());
         }
@@ -285,6 +291,7 @@ public final class RouterLink implements AutoCloseable {
         isClosed = true;
         router.transitHubs().remove(origin.link());
         router.borrowers().remove(origin.link());
+        router.gatewayClusters().remove(origin.link());
         if (view != null) {
             table.remove(view);
         }
@@ -337,9 +344,17 @@ public final class RouterLink implements AutoCloseable {
         /** Other servers know no recipients, so they would pass the message to any subscriber. */
         private boolean isForAnotherUser(Message message) {
             AuthorizedRecipient recipient = message.recipient();
-            return recipient != null
-                    && !recipient.isOfStreaming()
-                    && !router.resolve(recipient).includes(login);
+            return recipient != null && !router.resolve(recipient).includes(login) && !isHeartbeatToInbox(message);
+        }
+
+        /**
+         * A restricted publisher may have reconnected to the other server, and would lose its session without heartbeats. They are empty, and the
+         * only streaming messages with a reply subject. A custom prefix does not count, because any subject with an ID looks like such an inbox.
+         */
+        private static boolean isHeartbeatToInbox(Message message) {
+            String prefix =
+                    message.isForStreamingUser() && message.reply() != null ? InboxPrefix.of(message.subject()) : null;
+            return prefix != null && (prefix.isEmpty() || prefix.equals(InboxPrefix.DEFAULT));
         }
 
         @Override
