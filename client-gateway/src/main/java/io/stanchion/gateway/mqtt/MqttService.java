@@ -98,7 +98,12 @@ public final class MqttService {
         }
         StoreClient tunnel = storeClients.computeIfAbsent(
                 new AccountDomain(account.name(), domain),
-                first -> StoreClient.start(account.name(), domain, account.router(), this::scheduleUnlessStopped));
+                first -> StoreClient.start(
+                        account.name(),
+                        domain,
+                        account.router(),
+                        this::scheduleUnlessStopped,
+                        accounts.subscriptionMemory()));
         return new RemoteStore(account.name(), account.router(), tunnel, client);
     }
 

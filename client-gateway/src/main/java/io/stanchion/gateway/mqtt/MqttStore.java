@@ -170,7 +170,7 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
     abstract CompletableFuture<Boolean> deleteSession(long sequence);
 
     /** Marks a session as offline, or deletes a clean one. Only one caller can succeed, and that one publishes the will. */
-    final CompletableFuture<Void> release(String key, Replaced former, SessionRecord record) {
+    CompletableFuture<Void> release(String key, Replaced former, SessionRecord record) {
         CompletableFuture<Boolean> released = record.getClean()
                 ? deleteConsumers(record).thenCompose(done -> deleteSession(former.sequence))
                 : writeSession(
@@ -182,7 +182,7 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
         return released.thenCompose(isFirst -> isFirst ? publishWill(key, record) : completedFuture(null));
     }
 
-    /** Only logs a failure. The will is no longer in the stored record, so refusing a client would not save it. */
+    /** Only logs a refusal, because ending a connection would not save the will. Fails if the outcome is unknown. */
     CompletableFuture<Void> publishWill(String key, SessionRecord record) {
         if (!record.hasWill()) {
             return completedFuture(null);
@@ -199,6 +199,9 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
                         message.retain() ? retain(message) : OrderedActions.NOW,
                         message.qos() > 0 ? store(message) : OrderedActions.NOW)
                 .exceptionally(failure -> {
+                    if (SessionException.of(failure).isOutcomeUnknown()) {
+                        throw SessionException.of(failure);
+                    }
                     warnings.write(
                             "the will of an MQTT client was not stored, so QoS 1 and 2 subscribers or later ones miss it; check the storage limits: {} account={} client={}",
                             String.valueOf(SessionException.of(failure).getMessage()),
@@ -243,14 +246,14 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
     /**
      * Follows a release that has failed. A successor that has ended the session has deleted its consumers, but a slow command may have created one
      * afterwards. Without a successor, the stored record may still have a discarded will. Removing only that will needs no room in a full store.
-     * A will that is due waits for the {@link SessionReaper} while the store is full, but not after a broken tunnel.
+     * A will that is due waits for the {@link SessionReaper} while the store is full.
      */
     CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
         return readSession(key).thenCompose(found -> {
             SessionRecord stored = found.record();
             if (!stored.getId().equals(last.getId())) {
                 return deleteConsumers(last);
-            } else if ((last.hasWill() && !isRemote())
+            } else if (last.hasWill()
                     || !stored.hasWill()
                     || !stored.getConnection().equals(last.getConnection())) {
                 return completedFuture(null);
@@ -258,7 +261,7 @@ abstract sealed class MqttStore permits LocalStore, RemoteStore {
             // The record stays held, which tells a successor that it lacks the latest packet IDs.
             Replaced former = new Replaced(found.sequence(), stored.getSerializedSize(), true);
             return writeSession(key, former, stored.toBuilder().clearWill().build(), List.of())
-                    .thenCompose(sequence -> publishWill(key, last));
+                    .thenAccept(sequence -> {});
         });
     }
 

@@ -75,10 +75,24 @@ final class RemoteStore extends MqttStore {
                 .thenApply(StoreResponse::getNumber);
     }
 
+    /** The will comes first, because the response to a release can be lost. After any failure, the stored record still has the will. */
     @Override
-    CompletableFuture<Void> publishWill(String key, SessionRecord record) {
-        hasLostMessage = false; // no client repeats a will
-        return super.publishWill(key, record);
+    CompletableFuture<Void> release(String key, Replaced former, SessionRecord record) {
+        return publishWillIfHeld(key, record).thenCompose(rest -> super.release(key, former, rest));
+    }
+
+    /** Whoever has taken or released the session meanwhile has published the will. The result is the record without the will. */
+    private CompletableFuture<SessionRecord> publishWillIfHeld(String key, SessionRecord record) {
+        if (!record.hasWill()) {
+            return CompletableFuture.completedFuture(record);
+        }
+        return readSession(key)
+                .thenCompose(found -> {
+                    hasLostMessage = false; // no client repeats a will
+                    boolean isHeld = found.record().getConnection().equals(record.getConnection());
+                    return publishWill(key, isHeld ? record : SessionRecord.getDefaultInstance());
+                })
+                .thenApply(done -> record.toBuilder().clearWill().build());
     }
 
     @Override
@@ -122,7 +136,9 @@ final class RemoteStore extends MqttStore {
     /** Otherwise a short outage of the link would publish a will after a DISCONNECT, or delay one that is due. */
     @Override
     CompletableFuture<Void> cleanUp(String key, SessionRecord last) {
-        return domain.awaitContact().thenCompose(done -> super.cleanUp(key, last));
+        return domain.awaitContact()
+                .thenCompose(done -> publishWillIfHeld(key, last))
+                .thenCompose(rest -> super.cleanUp(key, rest));
     }
 
     @Override

@@ -129,24 +129,32 @@ final class ServedTunnel implements Tunnel.Endpoint {
         }
     }
 
-    /** Only the end of an open request resumes the tunnel at once. So one request always passes. */
+    /**
+     * Only the end of an open request resumes the tunnel at once. So one request passes in a saturated log too, unless the link has opened many
+     * tunnels for that purpose.
+     */
     @Override
     public boolean isReady() {
-        return openBytes == 0
-                || (openBytes < OPEN_BYTES_MAX
-                        && (!streams.log().isSaturated() || link.addPendingBytes(0) < LinkRequestAdmission.BYTES_MAX));
+        long linkBytesMax = openBytes == 0 ? OPEN_BYTES_MAX : LinkRequestAdmission.BYTES_MAX;
+        return openBytes < OPEN_BYTES_MAX && (!streams.log().isSaturated() || link.addPendingBytes(0) < linkBytesMax);
     }
 
     /** A request is open until its response is sent. */
     @Override
     public void onPacket(ByteString packet, Runnable release) throws IOException {
-        StoreRequest.Builder parsed = StoreRequest.newBuilder();
-        PacketParser.parse(packet, parsed);
-        StoreRequest request = parsed.build();
-        if (!tryReserve(LinkRequestAdmission.REQUEST_BYTES)) {
+        long objectBytes =
+                LinkRequestAdmission.REQUEST_BYTES + PacketCost.heapBytes(packet, StoreRequest.getDescriptor());
+        if (!tryReserve(objectBytes)) {
             release.run();
             tunnel.close(NO_MEMORY);
             return;
+        }
+        StoreRequest request;
+        try {
+            request = StoreRequest.parseFrom(packet);
+        } catch (IOException e) {
+            release(objectBytes);
+            throw e;
         }
         long id = request.getId();
         int pendingBytes = packet.size() + LinkRequestAdmission.REQUEST_BYTES;
@@ -164,7 +172,7 @@ final class ServedTunnel implements Tunnel.Endpoint {
                         .setFailure(SessionException.of(failure).toProto()))
                 .thenAccept(response -> {
                     link.addPendingBytes(-pendingBytes);
-                    release(LinkRequestAdmission.REQUEST_BYTES);
+                    release(objectBytes);
                     release.run();
                     if (id == 0) {
                         onEnded.run();
@@ -184,7 +192,7 @@ final class ServedTunnel implements Tunnel.Endpoint {
                 }
             }
             return CompletableFuture.completedFuture(StoreResponse.newBuilder());
-        } catch (SessionException e) {
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -236,7 +244,7 @@ final class ServedTunnel implements Tunnel.Endpoint {
 
     @Override
     public void onClosed(String reason) {
-        listeners.values().forEach(SubscriptionHandle::close);
+        listeners.values().forEach(listener -> router.executeLater(listener::close)); // there may be 50 000
         listeners.clear();
         var unused = store.drain().thenRun(() -> release(TUNNEL_BYTES));
         onClosed.accept(this);

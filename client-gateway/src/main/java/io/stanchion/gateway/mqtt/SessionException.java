@@ -10,6 +10,7 @@ public final class SessionException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final Kind kind;
+    private final boolean isOutcomeUnknown;
 
     /** What the client and monitoring are told. */
     public enum Kind {
@@ -21,8 +22,22 @@ public final class SessionException extends RuntimeException {
     }
 
     public SessionException(Kind kind, String message) {
+        this(kind, message, false);
+    }
+
+    private SessionException(Kind kind, String message, boolean isOutcomeUnknown) {
         super(message, null, false, false);
         this.kind = kind;
+        this.isOutcomeUnknown = isOutcomeUnknown;
+    }
+
+    /** Another domain has not answered a request. */
+    static SessionException unanswered(String message) {
+        return new SessionException(Kind.UNAVAILABLE, message, true);
+    }
+
+    boolean isOutcomeUnknown() {
+        return isOutcomeUnknown;
     }
 
     static SessionException replaced() {

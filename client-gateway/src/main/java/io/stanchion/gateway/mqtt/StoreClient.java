@@ -11,8 +11,11 @@ import io.stanchion.gateway.core.Subscriber;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.mqtt.Tunnel.Priority;
+import io.stanchion.limit.Limit;
 import io.stanchion.limit.RateLimitedLogger;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.mqtt.Listen;
@@ -41,18 +44,19 @@ final class StoreClient implements Subscriber {
     private static final Logger log = LoggerFactory.getLogger(StoreClient.class);
     private static final RateLimitedLogger warnings = new RateLimitedLogger(log::warn);
 
-    /** What has arrived of the next packet, which may have a message of 64 MB, and one window behind it. */
-    private static final long INBOUND_BYTES_MAX = 72 << 20;
-
     /** By then, the domain has released the sessions of this node by itself. */
     private static final long CONTACT_MILLIS_MAX = 30_000;
 
     private static final String NO_LINK = "no link leads to it";
 
+    private static final String REMEDIES =
+            "either move that domain to Stanchion first, or remove js_domain (or default_js_domain) and enable JetStream here";
+
     private final String account;
     private final String domain;
     private final Router router;
     private final Timers timers;
+    private final ClientMemoryQuota memory;
     private final String inbox = Nuid.next();
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLong unansweredBytes = new AtomicLong();
@@ -60,6 +64,7 @@ final class StoreClient implements Subscriber {
     private final Map<Long, Listener> listeners = new HashMap<>();
     private volatile @Nullable OpenTunnel current;
     private boolean isReopenScheduled;
+    private boolean isNatsServerReported;
 
     /** Complete while the present tunnel has had an answer. */
     private volatile CompletableFuture<Boolean> contact = new CompletableFuture<>();
@@ -67,16 +72,21 @@ final class StoreClient implements Subscriber {
     private record Listener(Subject subject, PrivateSubscriber subscriber) {}
 
     /** @param domain empty for a JetStream without a domain */
-    private StoreClient(String account, String domain, Router router, Timers timers) {
+    private StoreClient(String account, String domain, Router router, Timers timers, ClientMemoryQuota memory) {
         this.account = account;
         this.domain = domain;
         this.router = router;
         this.timers = timers;
+        this.memory = memory;
     }
 
-    /** It lasts as long as the node. */
-    static StoreClient start(String account, String domain, Router router, Timers timers) {
-        StoreClient client = new StoreClient(account, domain, router, timers);
+    /**
+     * It lasts as long as the node.
+     *
+     * @param memory for subscriptions and links
+     */
+    static StoreClient start(String account, String domain, Router router, Timers timers, ClientMemoryQuota memory) {
+        StoreClient client = new StoreClient(account, domain, router, timers, memory);
         var unused = router.subscribe(
                 Subject.of(MqttLinkSubjects.TUNNEL_INBOX + client.inbox), null, SubscriptionScope.CLUSTER, client);
         return client;
@@ -113,6 +123,7 @@ final class StoreClient implements Subscriber {
             if (!isWanted.getAsBoolean()) {
                 response.completeExceptionally(unavailable("an earlier message was not stored"));
             } else if (isCutOff()) {
+                warn(NO_LINK);
                 response.completeExceptionally(unavailable(NO_LINK));
             } else {
                 unanswered.put(id, response);
@@ -222,9 +233,29 @@ final class StoreClient implements Subscriber {
         }
     }
 
+    /** A nats-server announces each part of the API of its domain to a leaf node. Stanchion has no such pattern. */
+    private boolean isNatsServer() {
+        return !contact.isDone()
+                && router.isAnnouncedByLink(Subject.of("$JS." + (domain.isEmpty() ? "" : domain + ".") + "API.META.>"));
+    }
+
     private void warn(String reason) {
+        if (!isNatsServer()) {
+            warnOfOutage(reason);
+        } else if (!isNatsServerReported) {
+            isNatsServerReported = true;
+            log.error(
+                    "MQTT clients are refused, because the JetStream domain \"{}\" is a nats-server, which cannot store their sessions; "
+                            + REMEDIES + " account={}",
+                    domain,
+                    account);
+        }
+    }
+
+    private void warnOfOutage(String reason) {
         warnings.write(
-                "MQTT clients cannot reach their sessions in the JetStream domain \"{}\": {}; it must be a Stanchion cluster with JetStream in this account, behind links that permit {} and {}> account={}",
+                "MQTT clients cannot reach their sessions in the JetStream domain \"{}\": {}; it needs JetStream in this account, and links that permit {} and {}>. If it is a nats-server, "
+                        + REMEDIES + " account={}",
                 domain,
                 reason,
                 MqttLinkSubjects.tunnelTo(domain),
@@ -233,8 +264,8 @@ final class StoreClient implements Subscriber {
     }
 
     private SessionException unavailable(String reason) {
-        return new SessionException(
-                SessionException.Kind.UNAVAILABLE, "the JetStream domain \"" + domain + "\" is unavailable: " + reason);
+        return SessionException.unanswered("the JetStream domain \"" + domain + "\" "
+                + (isNatsServer() ? "is a nats-server, which cannot store its session" : "is unavailable: " + reason));
     }
 
     @Override
@@ -255,7 +286,10 @@ final class StoreClient implements Subscriber {
     private final class OpenTunnel implements Tunnel.Endpoint {
         final long number;
         final Tunnel tunnel;
-        final AtomicLong inboundBytes = new AtomicLong();
+
+        /** In the memory for links, because sessions could use up the rest, and would then break the tunnel for all. Guarded by itself. */
+        final MemoryCharge inbound = new MemoryCharge(
+                memory.setAsideOrThis(), ClientMemoryQuota.Owner.of(account, MqttLinkSubjects.SENDER.user(), 0));
 
         OpenTunnel(long number) {
             this.number = number;
@@ -263,17 +297,26 @@ final class StoreClient implements Subscriber {
                     router, timers, new Tunnel.Address(MqttLinkSubjects.tunnelTo(domain), inbox, number), this);
         }
 
-        /** Not from a pool: sessions could use that up, and would then break the tunnel for all. */
         @Override
         public boolean tryReserve(long bytes) {
-            boolean hasRoom = inboundBytes.addAndGet(bytes) <= INBOUND_BYTES_MAX;
-            release(hasRoom ? 0 : bytes);
-            return hasRoom;
+            synchronized (inbound) {
+                if (inbound.tryResize(inbound.bytes() + bytes)) {
+                    return true;
+                }
+            }
+            router.limitCounters()
+                    .record(
+                            Limit.SUBSCRIPTION_MEMORY,
+                            "the tunnel to the MQTT sessions in another domain breaks for lack of memory; raise STANCHION_HEAP account={}",
+                            account);
+            return false;
         }
 
         @Override
         public void release(long bytes) {
-            inboundBytes.addAndGet(-bytes);
+            synchronized (inbound) {
+                inbound.tryResize(inbound.bytes() - bytes);
+            }
         }
 
         /** A session drops the deliveries for which it has no room. */
@@ -284,11 +327,19 @@ final class StoreClient implements Subscriber {
 
         @Override
         public void onPacket(ByteString packet, Runnable release) throws IOException {
-            StoreResponse.Builder parsed = StoreResponse.newBuilder();
-            PacketParser.parse(packet, parsed);
-            release.run();
+            // Only one response is parsed at a time, so the limit of its fields is enough.
+            long unused = PacketCost.heapBytes(packet, StoreResponse.getDescriptor());
+            StoreResponse response = StoreResponse.parseFrom(packet);
             contact.complete(true);
-            StoreResponse response = parsed.build();
+            isNatsServerReported = false;
+            try {
+                dispatch(response);
+            } finally {
+                release.run();
+            }
+        }
+
+        private void dispatch(StoreResponse response) {
             Listener listener = listeners.get(response.getId());
             if (!response.hasMessage() && !response.hasDroppedBytes()) {
                 complete(response);

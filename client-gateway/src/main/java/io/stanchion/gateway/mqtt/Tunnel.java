@@ -71,6 +71,7 @@ final class Tunnel {
     private long consumedBytes;
     private boolean isFrameDue;
     private boolean isFlushScheduled;
+    private boolean isResumeScheduled;
     private int silentTicks;
     private boolean isClosed;
 
@@ -199,13 +200,16 @@ final class Tunnel {
         }
     }
 
-    /** Passes complete packets to the endpoint while it is ready. */
+    /** Passes complete packets to the endpoint while it is ready. Each takes a task of its own, so that the account's turn can end between two. */
     void resume() {
         long consumed = consumedBytes;
-        while (!isClosed && endpoint.isReady()) {
+        for (boolean isFirst = true; !isClosed && !isResumeScheduled && endpoint.isReady(); isFirst = false) {
             long size = inbound.size() < Integer.BYTES ? Long.MAX_VALUE : Integer.BYTES + lengthOfFirstPacket();
             if (size > inbound.size()) {
                 consumed = receivedBytes; // a packet may be larger than the window
+                break;
+            } else if (!isFirst) {
+                resumeSoon();
                 break;
             }
             ByteString packet = inbound.substring(Integer.BYTES, (int) size);
@@ -222,6 +226,14 @@ final class Tunnel {
         isFrameDue |= consumed / (WINDOW_BYTES / 4) != consumedBytes / (WINDOW_BYTES / 4);
         consumedBytes = consumed;
         flushSoon();
+    }
+
+    private void resumeSoon() {
+        isResumeScheduled = true;
+        router.executeLater(() -> {
+            isResumeScheduled = false;
+            resume();
+        });
     }
 
     private long lengthOfFirstPacket() {

@@ -22,7 +22,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +35,7 @@ class TunnelTest {
 
     private final class End implements Tunnel.Endpoint {
         final Tunnel tunnel;
-        final List<ByteString> packets = new CopyOnWriteArrayList<>();
+        final List<ByteString> packets = Collections.synchronizedList(new ArrayList<>());
         final AtomicLong arrivedBytes = new AtomicLong();
         volatile boolean isReady = true;
         volatile boolean isCutOff;
@@ -167,13 +166,42 @@ class TunnelTest {
         StoreRequest large = StoreRequest.newBuilder()
                 .setStore(PublishedMessage.newBuilder().setPayload(ByteString.copyFrom(new byte[4 << 20])))
                 .build();
-        StoreRequest.Builder parsed = StoreRequest.newBuilder();
 
-        assertThatThrownBy(() -> PacketParser.parse(
-                        StoreRequest.newBuilder().setWriteSession(many).build().toByteString(), parsed))
+        assertThatThrownBy(() -> PacketCost.heapBytes(
+                        StoreRequest.newBuilder().setWriteSession(many).build().toByteString(),
+                        StoreRequest.getDescriptor()))
                 .hasMessageContaining("too many fields");
-        PacketParser.parse(large.toByteString(), parsed);
-        assertThat(parsed.build().equals(large)).isTrue();
+        assertThat(PacketCost.heapBytes(large.toByteString(), StoreRequest.getDescriptor()))
+                .isLessThan(1_000);
+    }
+
+    @Test
+    void shouldCountTheObjectsOfSmallElements() throws IOException {
+        SessionWrite many = SessionWrite.newBuilder()
+                .addAllMessages(Collections.nCopies(100_000, PublishedMessage.getDefaultInstance()))
+                .build();
+
+        assertThat(PacketCost.heapBytes(many.toByteString(), SessionWrite.getDescriptor()))
+                .isGreaterThan(20L * many.getSerializedSize());
+    }
+
+    @Test
+    void shouldLetOtherWorkRunBetweenTwoPackets() {
+        CompletableFuture<Integer> seen = new CompletableFuture<>();
+        far.isReady = false;
+        for (int i = 0; i < 1_000; i++) {
+            near.send(ByteString.EMPTY);
+        }
+        settle();
+
+        router.executeLater(() -> {
+            far.isReady = true;
+            router.executeLater(() -> seen.complete(far.packets.size()));
+            far.tunnel.resume();
+        });
+
+        assertThat(seen.join()).isOne();
+        await().until(() -> far.packets.size() == 1_000);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of the heap that clients share. Each node also knows the subscriptions of all other nodes, and cannot refuse them. So they count
@@ -43,7 +44,7 @@ public final class ClientMemoryQuota {
     // Guarded by the lock
     private final MemoryLedger taken = new MemoryLedger();
     private final MemoryLedger takenFromReserve = new MemoryLedger();
-    private long setAsideBytes;
+    private @Nullable ClientMemoryQuota setAside;
 
     /**
      * The party that is charged.
@@ -140,7 +141,14 @@ public final class ClientMemoryQuota {
     /** Makes this memory smaller by the size of the other one, so that their sum does not grow. Idempotent; revokes no reservation. */
     public void setAside(ClientMemoryQuota other) {
         synchronized (lock) {
-            setAsideBytes = other.maxBytes;
+            setAside = other;
+        }
+    }
+
+    /** The memory that was {@link #setAside}, which clients cannot use up; this one if there is none. */
+    public ClientMemoryQuota setAsideOrThis() {
+        synchronized (lock) {
+            return setAside == null ? this : setAside;
         }
     }
 
@@ -159,6 +167,7 @@ public final class ClientMemoryQuota {
 
     private boolean tryTakeShare(Owner owner, long bytes, long connectionBytes) {
         synchronized (lock) {
+            long setAsideBytes = setAside == null ? 0 : setAside.maxBytes;
             long free = maxBytes - setAsideBytes - peerBytes.getAsLong() - taken.total() - bytes;
             long scaledFree = shareFactor * free;
             boolean hasRoom = free >= reserveBytes

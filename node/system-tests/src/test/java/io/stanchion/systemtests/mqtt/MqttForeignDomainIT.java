@@ -20,17 +20,21 @@ import io.stanchion.systemtests.fixture.MqttTestBase;
 import io.stanchion.systemtests.fixture.NatsConnections;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.systemtests.fixture.TestNode;
+import io.stanchion.testkit.AuditLines;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.RawMqttClient;
+import io.stanchion.testkit.ReferenceServer;
 import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TcpProxy;
 import io.stanchion.testkit.Timeouts;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -308,6 +312,30 @@ class MqttForeignDomainIT extends MqttTestBase {
             await().until(() ->
                     edge.awaitLeader().page("/leafz?subs=1").toString().contains("$JS.hub.API.>"));
             open(away).connect(CLEAN, "").expect("CONNACK 3");
+        }
+    }
+
+    @Test
+    void shouldSayOnceThatTheDomainIsANatsServer(@TempDir Path directory) throws Exception {
+        String ofHub = "jetstream { domain: old, store_dir: '%s' }\n".formatted(directory)
+                + LinkKind.SPOKE.ofServer(ports.get(3), List.of());
+        String ofEdge = WITHOUT_JETSTREAM.replace("hub", "old") + LinkKind.SPOKE.ofNode(0, ports.get(3));
+        try (AuditLines log = new AuditLines(Class.forName("io.stanchion.gateway.mqtt.StoreClient"));
+                ReferenceServer hub = ReferenceServer.start(ReferenceServer.Version.LATEST, "far", ofHub);
+                TestCluster edge = TestCluster.startWith(ofEdge, 1, NO_STREAMING)) {
+            await().until(() ->
+                    edge.awaitLeader().page("/leafz?subs=1").toString().contains("$JS.old.API.META.>"));
+
+            for (int i = 0; i < 3; i++) {
+                open(portOf(edge.awaitLeader())).connect(CLEAN, "").expect("CONNACK 3");
+            }
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains("\"old\""))
+                    .singleElement()
+                    .asString()
+                    .contains("is a nats-server, which", "move that domain to Stanchion first", "remove js_domain")
+                    .doesNotContain("link");
         }
     }
 

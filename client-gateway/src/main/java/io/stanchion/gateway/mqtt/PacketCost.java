@@ -5,24 +5,29 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * Parses a packet of a {@link Tunnel}. A packet may be as large as a message, but 40 MB of empty list elements would become a gigabyte of objects.
+ * Checks a packet of a {@link Tunnel}. A packet may be as large as a message, but 40 MB of empty list elements would become a gigabyte of objects.
  * So the fields are counted first.
  */
-final class PacketParser {
+final class PacketCost {
     /** The largest session record has about 400 000. */
     private static final int FIELDS_MAX = 500_000;
 
-    private PacketParser() {}
+    /** The heap that a parsed field takes at most, besides its data. */
+    private static final int FIELD_BYTES = 64;
 
-    /** @throws IOException if the packet is malformed, or has too many fields */
-    static void parse(ByteString packet, Message.Builder target) throws IOException {
-        countDown(packet.newCodedInput(), target.getDescriptorForType(), FIELDS_MAX);
-        target.mergeFrom(packet);
+    private PacketCost() {}
+
+    /**
+     * Returns the heap that the objects of a packet take beyond its size. To be called before the packet is parsed.
+     *
+     * @throws IOException if the packet is malformed, or has too many fields
+     */
+    static long heapBytes(ByteString packet, Descriptor type) throws IOException {
+        return (long) FIELD_BYTES * (FIELDS_MAX - countDown(packet.newCodedInput(), type, FIELDS_MAX));
     }
 
     /** Returns how many fields may still follow. */
