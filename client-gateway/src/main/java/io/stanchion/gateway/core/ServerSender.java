@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param login of the user on whose behalf the message is sent
  */
-public record ServerSender(Kind kind, Login login) implements PublishingClient {
+public record ServerSender(Kind kind, Login login, PublishOrderBarrier publishOrder) implements PublishingClient {
     public static final ServerSender EVENTS = new ServerSender(Kind.EVENT, Login.ANONYMOUS);
 
     private static final Subject JETSTREAM = Subject.of("$JS.");
@@ -26,6 +26,10 @@ public record ServerSender(Kind kind, Login login) implements PublishingClient {
         REPUBLISH,
         /** A user, as a reply subject, a deliver subject or the destination of a trace. */
         ADDRESSED
+    }
+
+    public ServerSender(Kind kind, Login login) {
+        this(kind, login, PublishOrderBarrier.UNKNOWN);
     }
 
     /**
@@ -77,10 +81,5 @@ public record ServerSender(Kind kind, Login login) implements PublishingClient {
     @Override
     public String describe(boolean detailed) {
         return "{}";
-    }
-
-    @Override
-    public PublishOrderBarrier publishOrder() {
-        return PublishOrderBarrier.UNKNOWN;
     }
 }

@@ -146,9 +146,8 @@ public final class JetStreamService implements AutoCloseable {
         advisories.publishForAll(ofStream, stream, ofConsumers, consumers);
     }
 
-    /** @param config of a stream with {@code republish} */
-    public RepublishSender newRepublication(StreamConfig config) {
-        return new RepublishSender(context, config);
+    public RepublishSender newRepublishSender(long streamId) {
+        return new RepublishSender(context, streamId);
     }
 
     /** The API requests that this node has received. Pulls and direct gets do not count. */

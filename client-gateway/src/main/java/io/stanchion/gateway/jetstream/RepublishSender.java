@@ -5,18 +5,20 @@ import io.stanchion.gateway.core.InboxPrefix;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
+import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.jetstream.StoredMessage;
 import io.stanchion.proto.jetstream.StreamConfig;
+import io.stanchion.proto.jetstream.SubjectTransform;
 import java.util.HashSet;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes stored messages as {@code republish} in the configuration of their stream asks. Thread-safe.
+ * Publishes the stored messages of one stream as {@code republish} in its configuration asks. Used by one thread.
  */
 public final class RepublishSender {
     private static final AuthorizedRecipient ANYONE = AuthorizedRecipient.ofJetStream(Login.ANONYMOUS, false);
@@ -33,62 +35,71 @@ public final class RepublishSender {
     private static final String STREAM = "Nats-Stream: ";
     private static final String LAST_SEQUENCE = "Nats-Last-Sequence: ";
 
-    private final JetStreamContext context;
-    private final StreamConfig config;
-    private final StreamSubjectTransform transform;
+    private final Router router;
+    private final RepublishWindow window;
+    private StreamConfig config = StreamConfig.getDefaultInstance();
+    private StreamSubjectTransform transform = StreamSubjectTransform.of(SubjectTransform.getDefaultInstance());
 
-    RepublishSender(JetStreamContext context, StreamConfig config) {
-        this.context = context;
-        this.config = config;
-        transform = StreamSubjectTransform.of(
-                config.getRepublish().getSrc(), config.getRepublish().getDest());
+    /** A message without its data. */
+    public record Copy(Subject subject, ByteString headers) {}
+
+    RepublishSender(JetStreamContext context, long streamId) {
+        router = context.router();
+        window = new RepublishWindow(streamId, context.log()::isSaturated);
+    }
+
+    /** Whether other streams have stored all copies. Any thread. */
+    public boolean isIdle() {
+        return window.bytes() == 0;
     }
 
     /**
-     * Returns false if the message is dropped because its data is not available.
+     * Returns null if the message is not republished, or if nobody listens.
      *
+     * @param storedWith the configuration of the stream when it has stored the message
      * @param message without its data
      * @param previous the sequence of the message before it with the same subject
-     * @param data called only if the data is needed; gives null if it is not available
-     * @param hold keeps the memory of the message charged until its result is run, when all subscribers have read a large message
      */
-    public boolean tryPublish(
-            StoredMessage message,
-            long previous,
-            int dataBytes,
-            Supplier<@Nullable ByteString> data,
-            Supplier<Runnable> hold) {
+    public @Nullable Copy tryPrepare(StreamConfig storedWith, StoredMessage message, long previous, int dataBytes) {
+        if (!storedWith.equals(config)) {
+            transform = StreamSubjectTransform.of(
+                    storedWith.getRepublish().getSrc(),
+                    storedWith.getRepublish().getDest());
+        }
+        config = storedWith;
         Subject stored = Subject.ofBytes(message.getSubject().toByteArray());
         Subject subject = transform.apply(stored);
-        Router router = context.router();
         if (!StreamSourceValidator.republishes(config)
                 || !transform.matches(stored)
                 || !SubjectAuthorizer.isDeliverable(subject)
                 || router.streaming().isRequest(subject)
                 || !router.hasInterest(subject)) {
-            return true;
+            return null;
         }
-        boolean isHeadersOnly = config.getRepublish().getHeadersOnly();
         String last = LAST_SEQUENCE + previous;
-        ByteString headers = StoredHeaders.withPlace(
-                config.getName(),
-                message,
-                isHeadersOnly ? List.of(last, "Nats-Msg-Size: " + dataBytes) : List.of(last));
-        ByteString body = isHeadersOnly ? ByteString.EMPTY : data.get();
-        if (body != null) {
-            ApiResponseSender.withBuffer(headers.concat(body), hold.get(), content -> {
-                AuthorizedRecipient recipient = InboxPrefix.of(subject) == null ? ANYONE : UNTRUSTED;
-                router.publishOrQueue(new Message(
-                        subject,
-                        null,
-                        headers.size(),
-                        content,
-                        null,
-                        new ServerSender(ServerSender.Kind.REPUBLISH, recipient.login()),
-                        recipient));
-            });
-        }
-        return body != null;
+        List<String> added =
+                config.getRepublish().getHeadersOnly() ? List.of(last, "Nats-Msg-Size: " + dataBytes) : List.of(last);
+        return new Copy(subject, StoredHeaders.withPlace(config.getName(), message, added));
+    }
+
+    /**
+     * Routes the message on this thread, so that each queue on its way reports to the caller's {@link ResumableJob}.
+     *
+     * @param release runs when the message no longer takes memory: for a large one, when all subscribers have read it
+     */
+    public void publish(Copy copy, ByteString data, Runnable release) {
+        AuthorizedRecipient recipient = InboxPrefix.of(copy.subject) == null ? ANYONE : UNTRUSTED;
+        ServerSender sender = new ServerSender(ServerSender.Kind.REPUBLISH, recipient.login(), window);
+        window.onPublishing(copy.subject.length() + copy.headers.size() + data.size());
+        ApiResponseSender.withBuffer(copy.headers.concat(data), release, content -> {
+            try {
+                router.publish(new Message(copy.subject, null, copy.headers.size(), content, null, sender, recipient));
+            } catch (RuntimeException e) {
+                router.limitCounters()
+                        .faults()
+                        .record(Unit.SUBSCRIBER, "a message has not reached all its subscribers", e);
+            }
+        });
     }
 
     /** Whether the message has made many hops, and one of them twice. Each hop adds a header with the name of its stream. */

@@ -89,7 +89,7 @@ public final class WorkBudget {
         }
     }
 
-    boolean isLeft() {
+    public boolean isLeft() {
         return left > 0;
     }
 

@@ -74,7 +74,7 @@ final class Replica {
      */
     record Applied(ByteString reply, List<Effect> effects, List<ReplicaEvent> events) {}
 
-    /** Measures the commands of one entry, so that their gateway can throttle an account whose commands are slow, or whose republishing is behind. */
+    /** Measures the commands of one entry, so that their gateway can throttle an account whose commands are slow, or a stream whose republishing is behind. */
     private final class CommandTimer implements BatchApplier.Timing {
         private final BatchReply.Builder times = BatchReply.newBuilder();
         private long begunNanos = System.nanoTime();
@@ -88,7 +88,7 @@ final class Replica {
             int pauseMicros = 0;
             for (List<ReplicaEvent> events = state.streams().events(); seenEvents < events.size(); seenEvents++) {
                 if (events.get(seenEvents) instanceof MessagesToRepublish stored) {
-                    pauseMicros = role.republishPauseMicros(stored.account());
+                    pauseMicros = role.republishPauseMicros(stored.streamId());
                 }
             }
             if (pauseMicros > 0) {

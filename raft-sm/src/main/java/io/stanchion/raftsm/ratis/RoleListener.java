@@ -27,8 +27,8 @@ public interface RoleListener {
      */
     void onReplicaEvent(ReplicaEvent replicaEvent);
 
-    /** How long an account should wait after a command that has stored messages to republish; usually 0. On the apply thread. */
-    default int republishPauseMicros(String account) {
+    /** How long the publishers of a stream should wait after a command that has stored messages to republish; usually 0. On the apply thread. */
+    default int republishPauseMicros(long streamId) {
         return 0;
     }
 

@@ -7,9 +7,12 @@ import io.stanchion.proto.stream.PublishConditionsOrBuilder;
 import io.stanchion.proto.stream.PublishProto;
 import io.stanchion.proto.stream.StreamCommand;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the apply time that one account has in flight from this node. Entries are applied in order, so that is how long the account can delay all
@@ -20,8 +23,8 @@ import java.util.concurrent.TimeUnit;
  * on the stored state is charged at least a fixed amount. An empty window takes any item: a wrong measurement, as after a pause of the garbage
  * collector, costs a few round trips and stops nobody.
  *
- * <p>The leader republishes messages after it has applied them. If that is behind, it names a pause. The pause closes the window, and also counts as
- * apply time, so that only a few items follow it.
+ * <p>The leader republishes messages after it has applied them. If that is behind, it names a pause, which holds up only the messages for
+ * that stream. The pause also counts as their apply time, so that only a few messages follow it.
  *
  * <p>Owned by the thread that works for {@link BatchingProposer}.
  */
@@ -47,35 +50,51 @@ final class ApplyTimeLimiter {
 
     private static final long COPIED_MESSAGE_NANOS = 10_000;
 
+    /** After this time, the messages of a stream are no longer charged for its last pause. */
+    private static final long PAUSE_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private long itemNanos;
     private long inFlightNanos;
-    private boolean isPaused;
-    private long pauseEndNanos;
+
+    /** By {@link #pauseKeyOf}; usually empty. */
+    private final Map<String, Pause> pauses = new HashMap<>();
+
+    /** @param itemNanos what an item is charged after the pause */
+    private record Pause(long endNanos, long itemNanos) {}
 
     /** What one batch has taken from the windows. */
     static final class Charges {
         private final IdentityHashMap<ApplyTimeLimiter, Charge> byWindow = new IdentityHashMap<>(2);
         private final List<Charge> byCommand = new ArrayList<>();
+        private final List<@Nullable String> pauseKeys = new ArrayList<>();
 
         /** @param commands how many the batch has with this item. The messages of a run share one */
         void add(ApplyTimeLimiter window, ProposalItem item, int commands) {
-            Charge charge = byWindow.computeIfAbsent(window, first -> new Charge());
-            long nanos = Math.max(window.itemNanos, nanosMinOf(item));
+            Charge charge = byWindow.computeIfAbsent(window, Charge::new);
+            Pause pause = window.pauseOf(item);
+            long nanos = Math.max(Math.max(window.itemNanos, nanosMinOf(item)), pause == null ? 0 : pause.itemNanos);
             window.inFlightNanos += nanos;
             charge.expectedNanos += nanos;
             charge.items++;
             if (byCommand.size() < commands) {
                 byCommand.add(charge);
+                pauseKeys.add(pauseKeyOf(item));
             }
         }
 
         /** @param pauseMicros for each command up to the last one with a pause */
         void pause(List<Integer> pauseMicros, long now) {
-            for (int i = 0; i < pauseMicros.size(); i++) {
+            for (int i = 0; i < byCommand.size(); i++) {
+                String key = pauseKeys.get(i);
                 Charge charge = byCommand.get(i);
-                charge.pauseNanos = Math.max(charge.pauseNanos, TimeUnit.MICROSECONDS.toNanos(pauseMicros.get(i)));
+                long nanos = i < pauseMicros.size() ? TimeUnit.MICROSECONDS.toNanos(pauseMicros.get(i)) : 0;
+                if (key != null && (nanos > 0 || !charge.window.pauses.isEmpty())) {
+                    charge.window.pause(key, nanos, charge.items, now);
+                }
             }
-            byWindow.forEach((window, charge) -> window.pause(charge.pauseNanos, now));
+            for (ApplyTimeLimiter window : byWindow.keySet()) {
+                window.pauses.values().removeIf(pause -> now - pause.endNanos > PAUSE_MEMORY_NANOS);
+            }
         }
 
         /** @param applyMicros for each command; empty if they were not measured */
@@ -88,31 +107,54 @@ final class ApplyTimeLimiter {
     }
 
     private static final class Charge {
+        private final ApplyTimeLimiter window;
         private int items;
         private long expectedNanos;
         private long measuredNanos;
-        private long pauseNanos;
+
+        Charge(ApplyTimeLimiter window) {
+            this.window = window;
+        }
     }
 
     boolean isFull() {
         return inFlightNanos >= NANOS_MAX;
     }
 
-    boolean isPausedAt(long now) {
-        isPaused &= now - pauseEndNanos < 0;
-        return isPaused;
+    /** For how long this item must still wait, because the republishing of its stream is behind; usually 0. */
+    long pauseNanosOf(ProposalItem item, long now) {
+        Pause pause = pauseOf(item);
+        return pause == null ? 0 : Math.max(0, pause.endNanos - now);
     }
 
-    private void pause(long nanos, long now) {
-        if (nanos > 0 && (!isPaused || now + nanos - pauseEndNanos > 0)) {
-            isPaused = true;
-            pauseEndNanos = now + nanos;
+    private @Nullable Pause pauseOf(ProposalItem item) {
+        return pauses.isEmpty() ? null : pauses.get(pauseKeyOf(item));
+    }
+
+    /** The stream of a message, or of a step of a mirror, a source or a schedule; null for other items. */
+    private static @Nullable String pauseKeyOf(ProposalItem item) {
+        if (item instanceof ProposalItem.MessagePart message) {
+            return message.publication().channel();
+        }
+        return item instanceof ProposalItem.Command command
+                        && command.proto().getStream().hasPublish()
+                ? command.proto().getStream().getName()
+                : null;
+    }
+
+    private void pause(String key, long nanos, int items, long now) {
+        Pause former = pauses.get(key);
+        if (former != null) {
+            long endNanos = nanos > 0 && now + nanos - former.endNanos > 0 ? now + nanos : former.endNanos;
+            pauses.put(key, new Pause(endNanos, Math.max(former.itemNanos / DECAY, nanos / items)));
+        } else if (nanos > 0) {
+            pauses.put(key, new Pause(now + nanos, nanos / items));
         }
     }
 
     private void release(Charge charge) {
         inFlightNanos -= charge.expectedNanos;
-        itemNanos = Math.max(itemNanos / DECAY, (charge.measuredNanos + charge.pauseNanos) / charge.items);
+        itemNanos = Math.max(itemNanos / DECAY, charge.measuredNanos / charge.items);
     }
 
     private static long nanosMinOf(ProposalItem item) {

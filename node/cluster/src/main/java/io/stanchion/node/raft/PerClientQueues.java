@@ -37,6 +37,12 @@ final class PerClientQueues {
     /** The flows whose next item is large, in round-robin order. */
     private final Deque<Flow> largeLane = new ArrayDeque<>();
 
+    /** The flows whose next item is for a paused stream. */
+    private final Deque<Flow> paused = new ArrayDeque<>(0);
+
+    /** The earliest end of their pauses. */
+    private long resumeNanos;
+
     /** The bytes that may be sent before the next large item. As in deficit round-robin, a lane that becomes empty loses the rest. */
     private long smallLaneCredit;
 
@@ -88,7 +94,7 @@ final class PerClientQueues {
     }
 
     boolean isEmpty() {
-        return smallLane.isEmpty() && largeLane.isEmpty();
+        return smallLane.isEmpty() && largeLane.isEmpty() && paused.isEmpty();
     }
 
     /** Whether items of this client are queued, or of a client that shares its flow. */
@@ -128,6 +134,20 @@ final class PerClientQueues {
         return item instanceof ProposalItem.Command
                 && !commands.items.isEmpty()
                 && commands.first().queuedNanos() - item.queuedNanos() <= 0;
+    }
+
+    /** Passes over the flow of the item that {@link #peek} has returned, until this time at the latest. */
+    void pausePeeked(long endNanos) {
+        resumeNanos = paused.isEmpty() || endNanos - resumeNanos < 0 ? endNanos : resumeNanos;
+        paused.add(peekedLane.remove());
+    }
+
+    /** At the end of one pause, all paused flows return to their lanes. */
+    void resumeDue(long now) {
+        while (!paused.isEmpty() && now - resumeNanos >= 0) {
+            Flow flow = paused.remove();
+            laneOf(flow.first()).addLast(flow);
+        }
     }
 
     /** Takes the item that {@link #peek} has returned. */
@@ -187,8 +207,9 @@ final class PerClientQueues {
     /** Takes an item that has waited this long; null if there is none. */
     @Nullable
     ProposalItem takeOlderThan(long nanos, long now) {
-        ProposalItem small = takeOlderThan(smallLane, nanos, now);
-        return small != null ? small : takeOlderThan(largeLane, nanos, now);
+        ProposalItem item = takeOlderThan(smallLane, nanos, now);
+        item = item != null ? item : takeOlderThan(largeLane, nanos, now);
+        return item != null ? item : takeOlderThan(paused, nanos, now);
     }
 
     private @Nullable ProposalItem takeOlderThan(Deque<Flow> lane, long nanos, long now) {

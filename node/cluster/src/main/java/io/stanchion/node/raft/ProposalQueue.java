@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each account has two shares: one for the commands of JetStream, and one for its messages and the commands of NATS Streaming. So a long
  * purge does not hold up the publishers of its own account. The shares take turns by bytes (deficit round-robin), and a share is passed over while
- * its {@link ApplyTimeLimiter} is full or paused. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
+ * its {@link ApplyTimeLimiter} is full. Within a share, the clients take turns, see {@link PerClientQueues}. The server's own commands precede all
  * shares: they are few, and deliveries depend on them.
  *
  * <p>A share also waits while its next message would pass an earlier command for the same stream. Otherwise a purge could delete a message that was
@@ -81,14 +81,30 @@ final class ProposalQueue {
         /** Whether the queued work must wait for the window. Records the start of a pause. */
         boolean checkPaused() {
             boolean wasPaused = isPaused;
-            isPaused = window.isFull() || window.isPausedAt(checkedNanos);
+            isPaused = window.isFull();
             if (isPaused && !wasPaused) {
                 limitCounters.record(
-                        Limit.APPLY_TIME,
-                        "requests wait until earlier ones are applied or republished account={}",
-                        account);
+                        Limit.APPLY_TIME, "requests wait until earlier ones are applied account={}", account);
             }
             return isPaused;
+        }
+
+        /** Passes over the clients whose next message is for a paused stream. A paused command holds up the commands behind it. */
+        @Nullable
+        ProposalItem peek(Function<PerClientQueues, @Nullable ProposalItem> next) {
+            flows.resumeDue(checkedNanos);
+            for (ProposalItem item = next.apply(flows); item != null; item = next.apply(flows)) {
+                long pauseNanos = window.pauseNanosOf(item, checkedNanos);
+                if (pauseNanos == 0) {
+                    return item;
+                }
+                flows.pausePeeked(checkedNanos + pauseNanos);
+                limitCounters.record(
+                        Limit.APPLY_TIME,
+                        "messages for a stream wait until its earlier ones are republished account={}",
+                        account);
+            }
+            return null;
         }
     }
 
@@ -181,7 +197,7 @@ final class ProposalQueue {
         int passed = 0;
         while (passed < turns.size()) {
             peeked = turns.element();
-            ProposalItem item = peeked.checkPaused() ? null : next.apply(peeked.flows);
+            ProposalItem item = peeked.checkPaused() ? null : peeked.peek(next);
             if (item == null || isBehindCommand(peeked.account, item)) {
                 passed++;
             } else if (peeked.creditBytes > 0) {

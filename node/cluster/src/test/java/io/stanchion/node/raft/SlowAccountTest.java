@@ -85,7 +85,7 @@ class SlowAccountTest extends LogFixture {
     }
 
     @Test
-    void shouldPauseOnlyTheAccountWhoseRepublishingIsBehind() {
+    void shouldPauseOnlyThePublishersOfTheStreamWhoseRepublishingIsBehind() {
         publishIn("ANN", 1);
         publishIn("EVE", 1);
         turn();
@@ -99,13 +99,17 @@ class SlowAccountTest extends LogFixture {
 
         publishIn("EVE", 10);
         publishIn("ANN", 10);
+        for (int i = 0; i < 10; i++) {
+            log.publish(new TestPublication("EVE/other", "EVE/streaming", "x"));
+        }
         pass(SECOND - 1);
         assertThat(inFlightOf("ANN")).isEqualTo(10);
-        assertThat(inFlightOf("EVE")).isZero();
+        assertThat(inFlightOf("EVE/other")).isEqualTo(10);
+        assertThat(inFlightOf("EVE/orders")).isZero();
         assertThat(limitCounters.count(Limit.APPLY_TIME)).isPositive();
 
         pass(1);
-        assertThat(inFlightOf("EVE")).isOne();
+        assertThat(inFlightOf("EVE/orders")).isOne();
     }
 
     private void createStreams(int count) {

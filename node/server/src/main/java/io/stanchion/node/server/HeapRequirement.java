@@ -141,10 +141,12 @@ public final class HeapRequirement {
         int services = 1 + config.accounts().moreStreaming().size() + jetStream * accounts;
         return switch (scope) {
             case NODE -> 1;
-            case CLUSTER -> oneIf(!config.cluster().isStandalone());
+            case CLUSTER_OR_JETSTREAM ->
+                Math.max(jetStream, oneIf(!config.cluster().isStandalone()));
             case LINKS -> oneIf(config.links().isOn());
             case JETSTREAM -> jetStream;
             case LARGE_MESSAGES -> oneIf(hasLargeMessages(config));
+            case JETSTREAM_WITH_LARGE_MESSAGES -> jetStream * oneIf(hasLargeMessages(config));
             case MONITORING -> oneIf(config.monitor().isOn());
             case TIERED_STORAGE -> oneIf(config.tieredStorage().isOn());
             case PARTITIONING -> oneIf(config.streaming().partitioning());

@@ -117,9 +117,9 @@ final class ReplicaEventDispatcher implements RoleListener {
     }
 
     @Override
-    public int republishPauseMicros(String account) {
+    public int republishPauseMicros(long streamId) {
         JetStreamNode node = jetStream;
-        return node == null ? 0 : node.republishPauseMicros(account);
+        return node == null ? 0 : node.republishPauseMicros(streamId);
     }
 
     private void tellJetStream(Consumer<JetStreamNode> event) {

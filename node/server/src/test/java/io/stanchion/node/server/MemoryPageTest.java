@@ -89,10 +89,11 @@ class MemoryPageTest {
     private static String describe(MemoryPool.Scope scope) {
         return switch (scope) {
             case NODE -> "always";
-            case CLUSTER -> "in a cluster";
+            case CLUSTER_OR_JETSTREAM -> "in a cluster, or with JetStream";
             case LINKS -> "with links";
             case JETSTREAM -> "with JetStream";
             case LARGE_MESSAGES -> "with `max_payload` above 1 MB";
+            case JETSTREAM_WITH_LARGE_MESSAGES -> "with JetStream and `max_payload` above 1 MB";
             case MONITORING -> "with a monitoring port";
             case TIERED_STORAGE -> "with tiered storage";
             case PARTITIONING -> "with partitioning";

@@ -1,16 +1,23 @@
 package io.stanchion.systemtests.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.stanchion.systemtests.fixture.JetStreamClient;
 import io.stanchion.systemtests.fixture.JetStreamFrame;
 import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JetStreamServer;
+import io.stanchion.systemtests.fixture.LinkedCluster;
 import io.stanchion.systemtests.fixture.TestCluster;
 import io.stanchion.testkit.InSuite;
+import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.Suite;
+import io.stanchion.testkit.TcpProxy;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each stored message is republished, also if the next one replaces it at once. */
 @InSuite(Suite.JETSTREAM)
@@ -98,6 +105,63 @@ class RepublishIT {
                 assertReceives(copies, before + 1, before + 99, body.length());
                 assertReceives(copies, before + 100, before + 100, 0);
             }
+        }
+    }
+
+    /** The messages exceed the memory of the leader and the queue of the link. The last ones are large. */
+    @ParameterizedTest
+    @CsvSource({"false,400,2", "true,2,10"})
+    void shouldReadMessagesFromTheStreamWhenAStalledLinkHasRoomAgain(boolean mayDelete, int small, int large)
+            throws Exception {
+        int port = LinkedCluster.freePorts(1).get(0);
+        String settings = "max_payload: 8MB, max_pending: 24MB, write_deadline: '2m'\n";
+        String listen = "leafnodes { no_advertise: true, " + LinkKind.listen(port) + " }\n";
+        List<String> noStreaming = List.of("serve_links: false");
+        try (TestCluster hub = TestCluster.startWith(JetStreamServer.ENABLED + settings + listen, 1, noStreaming);
+                TcpProxy link = TcpProxy.to(port);
+                TestCluster edge = TestCluster.startWith(
+                        "max_payload: 8MB\n" + LinkKind.HUB.ofServer(0, List.of(link.port())), 1, noStreaming);
+                JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(hub));
+                JetStreamClient far = new JetStreamClient(new JetStreamServer.Nodes(edge))) {
+            js.createStream("'republish':{'src':'s.>','dest':'copy.>'},'allow_rollup_hdrs':" + mayDelete);
+            JetStreamInbox copies = far.subscribe("copy.>");
+            await().until(() ->
+                    hub.awaitLeader().page("/leafz?subs=1").toString().contains("copy.>"));
+
+            JetStreamInbox acks = js.newInbox(); // a new subscription would wait for the link
+
+            link.stall();
+            for (int i = 1; i <= small + large; i++) {
+                js.send("s." + i % 3, acks.subject(), "x".repeat(i <= small ? 100_000 : 7 << 20));
+                acks.next().json().has("'seq':" + i);
+            }
+            link.heal();
+
+            for (int i = 1; i <= small + large; i++) {
+                JetStreamFrame copy = copies.next();
+                assertThat(copy.header("Nats-Sequence")).isEqualTo("" + i);
+                assertThat(copy.header("Nats-Last-Sequence")).isEqualTo("" + Math.max(0, i - 3));
+                assertThat(copy.body().length()).isEqualTo(i <= small ? 100_000 : 7 << 20);
+            }
+        }
+    }
+
+    /** The publisher and the first two streams are paused in turn. */
+    @Test
+    void shouldPassEachMessageThroughAChainOfStreamsThatKeepOnlyTheLatest() throws Exception {
+        int messages = 4_000;
+        String body = "x".repeat(20_000);
+        try (TestCluster cluster = TestCluster.startWith(SETTINGS, 1);
+                JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(cluster))) {
+            js.createStream(LATEST_ONLY);
+            js.createNamed("B", "'subjects':['copy.>'],'max_msgs':1,'republish':{'src':'copy.>','dest':'last.>'}");
+            js.createNamed("C", "'subjects':['last.>'],'max_msgs':1");
+
+            for (int i = 0; i < messages; i++) {
+                js.send("s.key", null, body);
+            }
+
+            JetStreamClient.eventually(() -> js.api("STREAM.INFO.C").has("'state':{'last_seq':" + messages + "}"));
         }
     }
 

@@ -267,9 +267,9 @@ public final class JetStreamNode implements AutoCloseable {
         }
     }
 
-    /** How long an account should wait before it stores more messages to republish; usually 0. */
-    public int republishPauseMicros(String account) {
-        return republisher.pauseMicros(account);
+    /** How long the publishers of a stream should wait, because republishing is behind; usually 0. */
+    public int republishPauseMicros(long streamId) {
+        return republisher.pauseMicros(streamId);
     }
 
     /** The running services, by account. */
