@@ -444,6 +444,11 @@ public enum Difference {
             "Stores a republished or delivered message in another stream after any number of such hops, also in a loop.",
             "Drops it after 32 hops, or after 8 if its headers name one hop twice, and logs the drop. Adds the header `Nats-Delivered-To` to a stored delivery for that.",
             "A loop would fill the log."),
+    REPUBLISH_BACKLOG(
+            Area.COPIES,
+            "Queues republished messages in memory. It disconnects a slow subscriber, and lets the queue of a slow link grow.",
+            "[Waits for a slow node or link](jetstream.md#republish), and pauses the publishers if the stream may delete the waiting messages. Drops and logs a message that has not fitted into the memory, and is deleted before its turn.",
+            "The memory of a node is limited, and all accounts share it."),
     SOURCE_CYCLES(
             Area.COPIES,
             "Accepts a cycle of sources if the filters do not overlap with the subjects of the streams, and a stream that is its own"
