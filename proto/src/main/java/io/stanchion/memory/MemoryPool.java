@@ -39,8 +39,8 @@ public enum MemoryPool {
     RECENT_SESSIONS(megabytes(1), Scope.EACH_ACCOUNT, Level.PEAK),
     FURTHER_PENDING_REPLIES(PENDING_REPLIES.size, Scope.EACH_FURTHER_SERVICE, Level.PEAK),
     FENCED_REFUSALS(megabytes(8), Scope.EACH_SERVICE_WITH_LINKS, Level.PEAK),
-    /** A follower uses it for entries that it has not applied. The leader uses it for messages that their stream may delete before they are republished. */
-    UNAPPLIED_OR_DELETED(megabytes(40), Scope.CLUSTER_OR_JETSTREAM, Level.PEAK),
+    /** A follower uses it for entries that it has not applied. The leader uses it for a burst of messages to republish. */
+    UNAPPLIED_OR_REPUBLISHING(megabytes(40), Scope.CLUSTER_OR_JETSTREAM, Level.PEAK),
     LARGE_TO_REPUBLISH(part(32), Scope.JETSTREAM_WITH_LARGE_MESSAGES, Level.PEAK),
     MESH_QUEUE(megabytes(64), Scope.EACH_PEER, Level.PEAK),
     REMOTE_ORIGINS(slowPart(32), Scope.JETSTREAM, Level.PEAK),

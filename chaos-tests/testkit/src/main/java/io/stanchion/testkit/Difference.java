@@ -447,7 +447,7 @@ public enum Difference {
     REPUBLISH_BACKLOG(
             Area.COPIES,
             "Queues republished messages in memory. It disconnects a slow subscriber, and lets the queue of a slow link grow.",
-            "[Waits for a slow node or link](jetstream.md#republish), and pauses the publishers if the stream may delete the waiting messages. Drops and logs a message that has not fitted into the memory, and is deleted before its turn.",
+            "[Waits for a slow node or link](jetstream.md#republish), and pauses the publishers of the stream meanwhile. Drops and logs a message that has not fitted into the memory, and is deleted before its turn.",
             "The memory of a node is limited, and all accounts share it."),
     SOURCE_CYCLES(
             Area.COPIES,

@@ -146,8 +146,8 @@ public final class JetStreamService implements AutoCloseable {
         advisories.publishForAll(ofStream, stream, ofConsumers, consumers);
     }
 
-    public RepublishSender newRepublishSender(long streamId) {
-        return new RepublishSender(context, streamId);
+    public RepublishSender newRepublishSender() {
+        return new RepublishSender(context);
     }
 
     /** The API requests that this node has received. Pulls and direct gets do not count. */

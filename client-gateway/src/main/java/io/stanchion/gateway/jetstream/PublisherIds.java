@@ -2,6 +2,9 @@ package io.stanchion.gateway.jetstream;
 
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
+import io.stanchion.gateway.core.ServerSender;
+import io.stanchion.gateway.core.account.ExportingClient;
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
 import java.util.ArrayDeque;
@@ -23,6 +26,7 @@ final class PublisherIds {
     private static final int WAITING_MAX = 1024;
 
     private final AtomicReferenceArray<Publisher> publishers = new AtomicReferenceArray<>(1 << HASH_BITS);
+    private final Publisher republisher = new Publisher(StreamPublication.REPUBLISHER);
     private final AtomicInteger waiting = new AtomicInteger();
     private final String account;
     private final LimitCounters limitCounters;
@@ -87,6 +91,10 @@ final class PublisherIds {
     }
 
     Publisher of(PublishingClient sender) {
+        PublishingClient origin = sender instanceof ExportingClient exporting ? exporting.client() : sender;
+        if (origin instanceof ServerSender server && server.kind() == ServerSender.Kind.REPUBLISH) {
+            return republisher;
+        }
         int index = indexOf(sender);
         Publisher known = publishers.get(index);
         if (known == null) {

@@ -15,6 +15,7 @@ import io.stanchion.proto.jetstream.StreamConfig;
 import io.stanchion.proto.jetstream.SubjectTransform;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +44,14 @@ public final class RepublishSender {
     /** A message without its data. */
     public record Copy(Subject subject, ByteString headers) {}
 
-    RepublishSender(JetStreamContext context, long streamId) {
+    RepublishSender(JetStreamContext context) {
         router = context.router();
-        window = new RepublishWindow(streamId, context.log()::isSaturated);
+        window = new RepublishWindow(context.log()::isSaturated);
+    }
+
+    /** The streams that have got copies, each as {@code account/name}. The caller may clear it. Any thread. */
+    public Set<String> targets() {
+        return window.targets();
     }
 
     /** Whether other streams have stored all copies. Any thread. */

@@ -3,14 +3,17 @@ package io.stanchion.gateway.jetstream;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.flow.Backpressure;
 import io.stanchion.gateway.core.flow.OutputBacklog;
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.limit.Limit;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The republished messages of one stream that other streams have yet to store. Waiting until the log is no longer saturated would not work: the
- * publishers that are paused for these messages keep it saturated. Thread-safe.
+ * The republished messages of one stream that other streams of its account have yet to store. Waiting until the log is no longer saturated would not
+ * work: the publishers that are paused for these messages keep it saturated. Thread-safe.
  */
 final class RepublishWindow implements PublishOrderBarrier, OutputBacklog {
     private static final int BYTES_MAX = 1 << 20;
@@ -19,14 +22,13 @@ final class RepublishWindow implements PublishOrderBarrier, OutputBacklog {
     /** The heap that a message takes in the queue of the log besides its content. */
     private static final int OVERHEAD_BYTES = 512;
 
-    private final long streamId;
+    private final Set<String> targets = ConcurrentHashMap.newKeySet();
     private final BooleanSupplier isLogSaturated;
     private final Queue<Integer> unanswered = new ArrayDeque<>(0);
     private long bytes;
     private int presentBytes;
 
-    RepublishWindow(long streamId, BooleanSupplier isLogSaturated) {
-        this.streamId = streamId;
+    RepublishWindow(BooleanSupplier isLogSaturated) {
         this.isLogSaturated = isLogSaturated;
     }
 
@@ -35,15 +37,21 @@ final class RepublishWindow implements PublishOrderBarrier, OutputBacklog {
         presentBytes = OVERHEAD_BYTES + contentBytes;
     }
 
-    /** No time, but it makes each stream a publisher of its own in {@link PublisherIds}. So a paused stream does not hold up its own copies. */
+    Set<String> targets() {
+        return targets;
+    }
+
     @Override
     public long connectedNanos() {
-        return streamId;
+        return 0;
     }
 
     @Override
     public void submit(Runnable publish) {
         Backpressure.onAdded(this, add());
+        if (publish instanceof StreamPublication copy) {
+            targets.add(copy.channel());
+        }
         publish.run();
     }
 

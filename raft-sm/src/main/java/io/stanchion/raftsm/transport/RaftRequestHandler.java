@@ -24,7 +24,7 @@ import org.apache.ratis.util.Timestamp;
 /** Passes the requests of all connections to the server, and those of a leader through {@link FollowerSafetyGuard}. Thread-safe. */
 final class RaftRequestHandler {
     /** The rest of the pool is for the entries that the leader has in flight. */
-    private static final long UNAPPLIED_BYTES_MAX = MemoryPool.UNAPPLIED_OR_DELETED.fixedBytes() - (8L << 20);
+    private static final long UNAPPLIED_BYTES_MAX = MemoryPool.UNAPPLIED_OR_REPUBLISHING.fixedBytes() - (8L << 20);
 
     private final RaftServer server;
     private final RequestGuard guard;

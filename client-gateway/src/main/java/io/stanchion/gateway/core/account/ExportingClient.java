@@ -6,7 +6,6 @@ import io.stanchion.gateway.core.MqttLinkSubjects;
 import io.stanchion.gateway.core.Permissions;
 import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.PublishingClient;
-import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.proto.HeaderBlock;
@@ -95,6 +94,6 @@ public final class ExportingClient implements CrossAccountSender {
 
     @Override
     public PublishOrderBarrier publishOrder() {
-        return client() instanceof ServerSender server ? server.publishOrder() : PublishOrderBarrier.UNKNOWN;
+        return PublishOrderBarrier.UNKNOWN;
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * collector, costs a few round trips and stops nobody.
  *
  * <p>The leader republishes messages after it has applied them. If that is behind, it names a pause, which holds up only the messages for
- * that stream. The pause also counts as their apply time, so that only a few messages follow it.
+ * that stream, apart from republished ones. The pause also counts as their apply time, so that only a few messages follow it.
  *
  * <p>Owned by the thread that works for {@link BatchingProposer}.
  */
@@ -128,7 +128,9 @@ final class ApplyTimeLimiter {
     }
 
     private @Nullable Pause pauseOf(ProposalItem item) {
-        return pauses.isEmpty() ? null : pauses.get(pauseKeyOf(item));
+        return pauses.isEmpty() || StreamPublication.REPUBLISHER.equals(item.publisher())
+                ? null
+                : pauses.get(pauseKeyOf(item));
     }
 
     /** The stream of a message, or of a step of a mirror, a source or a schedule; null for other items. */

@@ -1,5 +1,6 @@
 package io.stanchion.node.raft;
 
+import io.stanchion.gateway.service.StreamPublication;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -200,8 +201,11 @@ final class PerClientQueues {
                 : publishers.computeIfAbsent(indexOf(publisher), index -> new Flow(index, QUANTUM_BYTES));
     }
 
+    /** Republished messages must not wait behind a client that is paused for them. */
     private int indexOf(String publisher) {
-        return (publisher.hashCode() * hashFactor) >>> (Integer.SIZE - FLOW_BITS);
+        return publisher.equals(StreamPublication.REPUBLISHER)
+                ? -1
+                : (publisher.hashCode() * hashFactor) >>> (Integer.SIZE - FLOW_BITS);
     }
 
     /** Takes an item that has waited this long; null if there is none. */

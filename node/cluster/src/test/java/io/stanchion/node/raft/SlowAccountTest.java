@@ -2,6 +2,7 @@ package io.stanchion.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.limit.Limit;
 import io.stanchion.proto.RunRecordCursor;
 import io.stanchion.proto.command.BatchReply;
@@ -110,6 +111,23 @@ class SlowAccountTest extends LogFixture {
 
         pass(1);
         assertThat(inFlightOf("EVE/orders")).isOne();
+    }
+
+    @Test
+    void shouldNotPauseRepublishedMessages() {
+        publishIn("EVE", 1);
+        turn();
+        ManualBatchSubmitter.Attempt first = leader.last();
+        first.answer(first.apply().toBuilder().addPauseMicros(1_000_000).build());
+        turn();
+
+        publishIn("EVE", 10);
+        for (int i = 0; i < 3; i++) {
+            log.publish(new TestPublication("EVE/orders", StreamPublication.REPUBLISHER, "x"));
+        }
+        pass(SECOND - 1);
+
+        assertThat(inFlightOf("EVE/orders")).isEqualTo(3);
     }
 
     private void createStreams(int count) {

@@ -164,9 +164,11 @@ final class ClientServices {
         return access().hasAnsweredAll() && mqtt.hasReleasedAll() && (jetStream == null || jetStream.hasAnsweredAll());
     }
 
-    /** The size of what waits for the log, and for the domain that stores the MQTT sessions. */
+    /** The size of what waits to be republished, for the log, and for the domain that stores the MQTT sessions. */
     long unstoredBytes() {
-        return node.replica().log().bufferedBytes() + mqtt.unansweredBytes();
+        long unrepublished =
+                jetStream == null ? 0 : jetStream.unrepublishedBytes(); // first, because copies move to the log
+        return unrepublished + node.replica().log().bufferedBytes() + mqtt.unansweredBytes();
     }
 
     /** Applies the settings that a leader can change during its term. */

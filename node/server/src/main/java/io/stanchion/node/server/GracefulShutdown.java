@@ -46,7 +46,7 @@ final class GracefulShutdown {
     }
 
     /**
-     * @param bufferedBytes the size of the proposals that are queued or in flight
+     * @param bufferedBytes the size of the proposals that are queued or in flight, and of the messages that wait to be republished
      * @param canStore whether there is a leader that can answer. If other nodes are stopped too, there may be none any more
      * @param answeredAll whether no answer waits for a client that is just changing its connection
      * @param electionTimeoutMillis the longest time that a follower without a leader waits before it starts an election

@@ -9,6 +9,7 @@ import io.stanchion.systemtests.fixture.JetStreamInbox;
 import io.stanchion.systemtests.fixture.JetStreamServer;
 import io.stanchion.systemtests.fixture.LinkedCluster;
 import io.stanchion.systemtests.fixture.TestCluster;
+import io.stanchion.systemtests.fixture.TestNode;
 import io.stanchion.testkit.InSuite;
 import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.Suite;
@@ -17,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each stored message is republished, also if the next one replaces it at once. */
 @InSuite(Suite.JETSTREAM)
@@ -108,11 +109,12 @@ class RepublishIT {
         }
     }
 
-    /** The messages exceed the memory of the leader and the queue of the link. The last ones are large. */
-    @ParameterizedTest
-    @CsvSource({"false,400,2", "true,2,10"})
-    void shouldReadMessagesFromTheStreamWhenAStalledLinkHasRoomAgain(boolean mayDelete, int small, int large)
-            throws Exception {
+    /** A hub with JetStream, and a subscriber of {@code copy.>} behind a leaf link that the scenario may stall. */
+    private interface LinkScenario {
+        void run(JetStreamClient js, TcpProxy link, JetStreamInbox copies) throws Exception;
+    }
+
+    private static void withLink(LinkScenario scenario) throws Exception {
         int port = LinkedCluster.freePorts(1).get(0);
         String settings = "max_payload: 8MB, max_pending: 24MB, write_deadline: '2m'\n";
         String listen = "leafnodes { no_advertise: true, " + LinkKind.listen(port) + " }\n";
@@ -123,30 +125,60 @@ class RepublishIT {
                         "max_payload: 8MB\n" + LinkKind.HUB.ofServer(0, List.of(link.port())), 1, noStreaming);
                 JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(hub));
                 JetStreamClient far = new JetStreamClient(new JetStreamServer.Nodes(edge))) {
-            js.createStream("'republish':{'src':'s.>','dest':'copy.>'},'allow_rollup_hdrs':" + mayDelete);
             JetStreamInbox copies = far.subscribe("copy.>");
             await().until(() ->
                     hub.awaitLeader().page("/leafz?subs=1").toString().contains("copy.>"));
+            scenario.run(js, link, copies);
+        }
+    }
 
+    /** The messages exceed the memory of the leader and the queue of the link. */
+    @Test
+    void shouldReadMessagesFromTheStreamWhenAStalledLinkHasRoomAgain() throws Exception {
+        int messages = 12;
+        withLink((js, link, copies) -> {
+            js.createStream("'republish':{'src':'s.>','dest':'copy.>'}");
             JetStreamInbox acks = js.newInbox(); // a new subscription would wait for the link
 
             link.stall();
-            for (int i = 1; i <= small + large; i++) {
-                js.send("s." + i % 3, acks.subject(), "x".repeat(i <= small ? 100_000 : 7 << 20));
+            for (int i = 1; i <= messages; i++) {
+                js.send("s." + i % 3, acks.subject(), "x".repeat(7 << 20));
                 acks.next().json().has("'seq':" + i);
             }
             link.heal();
 
-            for (int i = 1; i <= small + large; i++) {
+            for (int i = 1; i <= messages; i++) {
                 JetStreamFrame copy = copies.next();
                 assertThat(copy.header("Nats-Sequence")).isEqualTo("" + i);
                 assertThat(copy.header("Nats-Last-Sequence")).isEqualTo("" + Math.max(0, i - 3));
-                assertThat(copy.body().length()).isEqualTo(i <= small ? 100_000 : 7 << 20);
+                assertThat(copy.body().length()).isEqualTo(7 << 20);
             }
-        }
+        });
     }
 
-    /** The publisher and the first two streams are paused in turn. */
+    @Test
+    void shouldPauseThePublishersOfAStreamWhoseCopiesWaitInTheNextStream() throws Exception {
+        String body = "x".repeat(100_000);
+        withLink((js, link, copies) -> {
+            js.createStream("'republish':{'src':'s.>','dest':'next.>'}");
+            js.createNamed("B", "'subjects':['next.>'],'republish':{'src':'next.>','dest':'copy.>'}");
+            JetStreamInbox acks = js.newInbox();
+
+            link.stall();
+            int sent = 0;
+            for (int longPauses = 0; longPauses < 2; ) {
+                assertThat(++sent).as("messages without a pause").isLessThan(500);
+                long begin = System.nanoTime();
+                js.send("s.key", acks.subject(), body);
+                acks.next().json().has("'seq':" + sent);
+                longPauses += System.nanoTime() - begin > JetStreamClient.nanos(900) ? 1 : 0;
+            }
+            link.heal();
+
+            assertThat(copies.next(sent)).hasSize(sent);
+        });
+    }
+
     @Test
     void shouldPassEachMessageThroughAChainOfStreamsThatKeepOnlyTheLatest() throws Exception {
         int messages = 4_000;
@@ -162,6 +194,67 @@ class RepublishIT {
             }
 
             JetStreamClient.eventually(() -> js.api("STREAM.INFO.C").has("'state':{'last_seq':" + messages + "}"));
+        }
+    }
+
+    /** Neither stream may wait for a pause of the other one. */
+    @Test
+    void shouldKeepGoingIfTwoStreamsRepublishIntoEachOther() throws Exception {
+        int messages = 2_000;
+        String body = "x".repeat(10_000);
+        try (TestCluster cluster = TestCluster.startWith(SETTINGS, 1);
+                JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(cluster));
+                JetStreamClient other = new JetStreamClient(new JetStreamServer.Nodes(cluster))) {
+            js.createNamed("A", "'subjects':['a','from.b'],'max_msgs':1,'republish':{'src':'a','dest':'from.a'}");
+            js.createNamed("B", "'subjects':['b','from.a'],'max_msgs':1,'republish':{'src':'b','dest':'from.b'}");
+
+            for (int i = 0; i < messages; i++) {
+                js.send("a", null, body);
+                other.send("b", null, body);
+            }
+
+            for (String stream : List.of("A", "B")) {
+                JetStreamClient.eventually(
+                        () -> js.api("STREAM.INFO." + stream).has("'state':{'last_seq':" + 2 * messages + "}"));
+            }
+        }
+    }
+
+    /** A single node stops right after the last PubAck. In a cluster, the leader stops while a follower has publishes in flight. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void shouldRepublishEachAcknowledgedMessageBeforeAPlannedStop(int nodes) throws Exception {
+        int messages = 60_000;
+        int inFlight = 10_000;
+        String body = "x".repeat(500);
+        try (TestCluster cluster = TestCluster.startWith(SETTINGS, nodes)) {
+            TestNode leader = cluster.awaitLeader();
+            try (JetStreamClient js = new JetStreamClient(new JetStreamServer.Nodes(cluster))) {
+                js.createStream("'republish':{'src':'s.>','dest':'copy.>'}");
+                js.createNamed("B", "'subjects':['copy.>']");
+                JetStreamInbox acks = js.newInbox();
+                for (int i = 1; i <= messages + inFlight; i++) {
+                    if (i <= messages) {
+                        js.send("s.key", acks.subject(), body);
+                    }
+                    if (i == messages && nodes > 1) {
+                        leader.stop();
+                    }
+                    if (i > inFlight) {
+                        assertThat(acks.next().body()).contains("\"seq\":" + (i - inFlight));
+                    }
+                }
+            }
+            if (nodes == 1) {
+                leader.stop();
+                cluster.startAll();
+                cluster.awaitReady();
+            }
+
+            try (JetStreamClient js = new JetStreamClient(
+                    new JetStreamServer.Nodes(cluster), cluster.awaitLeader().clientPort())) {
+                JetStreamClient.eventually(() -> js.api("STREAM.INFO.B").has("'state':{'messages':" + messages + "}"));
+            }
         }
     }
 

@@ -272,6 +272,11 @@ public final class JetStreamNode implements AutoCloseable {
         return republisher.pauseMicros(streamId);
     }
 
+    /** The size of the stored messages that are not republished yet. */
+    public long unrepublishedBytes() {
+        return republisher.waitingBytes();
+    }
+
     /** The running services, by account. */
     public Map<String, JetStreamService> services() {
         return catalog.services();
@@ -280,7 +285,6 @@ public final class JetStreamNode implements AutoCloseable {
     /** Whether no ack or query is waiting for the leader, no response for a reconnecting client, and no event for its turn. */
     public boolean hasAnsweredAll() {
         return !resources.hasDelayedAcks()
-                && republisher.isIdle()
                 && calls.hasOnlyPulls()
                 && services().values().stream().allMatch(JetStreamService::hasAnsweredAll);
     }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of one stream that wait to be republished. A message is {@link Kept} in memory if there is room. Otherwise only a {@link Range} of
- * sequences waits, and the stream must still have the message when its turn comes. So a stream that may delete a waiting message soon gets more
- * memory, and its publishers are {@link #pauseNanos paused}. Thread-safe; one thread adds, and one removes.
+ * sequences waits, and the stream must still have the message when its turn comes. That is rare, because the publishers are {@link #pauseNanos paused}
+ * long before. Thread-safe; one thread adds, and one removes.
  */
 final class RepublishQueue {
     /** The heap that a kept message takes besides its record, with the range that may follow it. */
@@ -29,12 +29,6 @@ final class RepublishQueue {
 
     /** Below the request timeouts of clients. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-
-    // A pause cannot stop what is in flight. So it begins this long before the backlog is half as large as a limit of
-    // the stream.
-    private static final long MARGIN_MESSAGES = 50_000;
-    private static final long MARGIN_BYTES = 128 << 20;
-    private static final long MARGIN_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final Memory memory;
     private final Owner owner;
@@ -45,37 +39,22 @@ final class RepublishQueue {
     /** An entry keeps its configuration in memory after an update, so the first entry with a new one is charged for it. */
     private StreamConfig chargedConfig = StreamConfig.getDefaultInstance();
 
-    /** The timestamp of the oldest message that waits, or of the one before it. */
-    private long oldestTimeNanos;
-
-    /** What memory is for. Only messages at risk get more than the base pool. */
-    private enum Use {
-        CACHE(1),
-        POSITIONS(4),
-        /** One account can take an atomic batch of 15 MB from each of three nodes. */
-        AT_RISK(8);
-
-        private final int shareFactor;
-
-        Use(int shareFactor) {
-            this.shareFactor = shareFactor;
-        }
-    }
-
     /** The memory of all queues of a node. Thread-safe. */
     static final class Memory {
+        /** One account can take an atomic batch of 15 MB from each of three nodes. */
+        private static final FairShare SHARE = new FairShare(8);
+
         private final long poolBytes;
         private final long maxBytes;
         private final MemoryLedger taken = new MemoryLedger();
 
         Memory(MemoryPlan plan) {
             poolBytes = plan.bytes(MemoryPool.REPUBLISHING);
-            maxBytes = poolBytes + plan.bytes(MemoryPool.UNAPPLIED_OR_DELETED);
+            maxBytes = poolBytes + plan.bytes(MemoryPool.UNAPPLIED_OR_REPUBLISHING);
         }
 
-        private synchronized boolean tryTake(Owner owner, long bytes, Use use) {
-            long free = (use == Use.AT_RISK ? maxBytes : poolBytes) - taken.total() - bytes;
-            boolean hasRoom = new FairShare(use.shareFactor).allows(taken.ofAccount(owner) + bytes, free);
+        private synchronized boolean tryTake(Owner owner, long bytes) {
+            boolean hasRoom = SHARE.allows(taken.ofAccount(owner) + bytes, maxBytes - taken.total() - bytes);
             if (hasRoom) {
                 taken.add(owner, bytes);
             }
@@ -117,21 +96,12 @@ final class RepublishQueue {
      *
      * @param messages how many of them were stored, and are not republished yet
      * @param bytes about the size of these messages
-     * @param previous for each sequence up to the last one, that of the message before it with the same subject; null if the index must be searched
      */
-    @SuppressWarnings("ArrayRecordComponent") // a list would take three times the memory
     record Range(
-            StreamConfig config,
-            long queuedNanos,
-            long first,
-            long last,
-            long messages,
-            long bytes,
-            long chargedBytes,
-            long @Nullable [] previous)
+            StreamConfig config, long queuedNanos, long first, long last, long messages, long bytes, long chargedBytes)
             implements Entry {
         private Range withRest(long newFirst, long newLast, long newMessages, long newBytes) {
-            return new Range(config, queuedNanos, newFirst, newLast, newMessages, newBytes, chargedBytes, previous);
+            return new Range(config, queuedNanos, newFirst, newLast, newMessages, newBytes, chargedBytes);
         }
     }
 
@@ -140,34 +110,22 @@ final class RepublishQueue {
         this.owner = owner;
     }
 
-    /**
-     * @param largeData returns null if the data is not at hand
-     * @param timeNanos the time of day
-     */
+    /** @param largeData returns null if the data is not at hand */
     synchronized void add(
-            MessagesToRepublish stored,
-            Function<LargeMessageReference, @Nullable ByteString> largeData,
-            long timeNanos,
-            long now) {
+            MessagesToRepublish stored, Function<LargeMessageReference, @Nullable ByteString> largeData, long now) {
         StreamConfig config = stored.config();
         List<Message> added = stored.messages();
         if (entries.isEmpty()) {
-            oldestTimeNanos = added.get(0).timeNanos();
             chargedConfig = config;
         }
-        boolean mayBeDeleted = mayDeleteBacklog(config, timeNanos);
         for (int i = 0; i < added.size(); i++) {
             Message message = added.get(i);
             LargeMessageReference large = largeOf(config, message);
-            long size = sizeOf(config, message);
-            // Only a message at risk ends a range. Otherwise each message that leaves would make room for a new range.
-            if ((mayBeDeleted || !(entries.peekLast() instanceof Range))
-                    && memory.tryTake(owner, size, mayBeDeleted ? Use.AT_RISK : Use.CACHE)) {
+            long size = entryBytes(config) + message.run().size() + (large == null ? 0 : large.dataBytes());
+            if (memory.tryTake(owner, size)) {
                 entries.add(
                         new Kept(config, now, copyOf(message), large == null ? null : largeData.apply(large), size));
                 chargedConfig = config;
-            } else if (!mayBeDeleted && tryAddWithPrevious(config, added.subList(i, added.size()), now)) {
-                return;
             } else {
                 long before = i == 0 ? message.sequence() - 1 : added.get(i - 1).sequence();
                 addToRange(config, before, message.sequence(), size, now);
@@ -180,28 +138,6 @@ final class RepublishQueue {
     /** Null unless the message is large, and its data is needed. */
     private static @Nullable LargeMessageReference largeOf(StreamConfig config, Message message) {
         return config.getRepublish().getHeadersOnly() ? null : LargeMessageReference.tryParseRun(message.run());
-    }
-
-    private long sizeOf(StreamConfig config, Message message) {
-        LargeMessageReference large = largeOf(config, message);
-        return entryBytes(config) + message.run().size() + (large == null ? 0 : large.dataBytes());
-    }
-
-    /** Eight bytes for each message save a search of the index, which takes longer than publishing the message. */
-    private boolean tryAddWithPrevious(StreamConfig config, List<Message> added, long now) {
-        long first = added.get(0).sequence();
-        long last = added.get(added.size() - 1).sequence();
-        long chargedBytes = entryBytes(config) + (long) Long.BYTES * added.size();
-        if (last - first + 1 != added.size() || !memory.tryTake(owner, chargedBytes, Use.POSITIONS)) {
-            return false;
-        }
-        chargedConfig = config;
-        long size = added.stream().mapToLong(message -> sizeOf(config, message)).sum();
-        long[] previous = added.stream().mapToLong(Message::previous).toArray();
-        entries.add(new Range(config, now, first, last, added.size(), size, chargedBytes, previous));
-        messages += added.size();
-        bytes += size;
-        return true;
     }
 
     private long entryBytes(StreamConfig config) {
@@ -223,42 +159,28 @@ final class RepublishQueue {
      */
     private void addToRange(StreamConfig config, long before, long sequence, long size, long now) {
         long chargedBytes = 0;
-        if (entries.peekLast() instanceof Range range && range.previous == null) {
+        if (entries.peekLast() instanceof Range range) {
             chargedBytes = entryBytes(config);
-            if ((range.last == before && range.config.equals(config))
-                    || !memory.tryTake(owner, chargedBytes, Use.AT_RISK)) {
+            if ((range.last == before && range.config.equals(config)) || !memory.tryTake(owner, chargedBytes)) {
                 entries.removeLast();
                 entries.add(range.withRest(range.first, sequence, range.messages + 1, range.bytes + size));
                 return;
             }
             chargedConfig = config;
         }
-        entries.add(new Range(config, now, sequence, sequence, 1, size, chargedBytes, null));
+        entries.add(new Range(config, now, sequence, sequence, 1, size, chargedBytes));
     }
 
-    /** Apart from requests to purge or delete. */
-    private boolean mayDeleteBacklog(StreamConfig config, long timeNanos) {
-        return config.getRetention() != StreamConfig.Retention.LIMITS
-                || config.getMaxMsgsPerSubject() > 0
-                || config.getAllowRollup()
-                || config.getAllowMsgTtl()
-                || isNear(config.getMaxMsgs(), messages + MARGIN_MESSAGES)
-                || isNear(config.getMaxBytes(), bytes + MARGIN_BYTES)
-                || isNear(config.getMaxAgeNanos(), timeNanos - oldestTimeNanos + MARGIN_NANOS);
-    }
-
-    private static boolean isNear(long limit, long backlog) {
-        return limit > 0 && backlog > limit / 2;
-    }
-
-    /** While a large backlog is at risk, the time that its oldest message has waited. So the pauses grow until the backlog shrinks. */
-    synchronized long pauseNanos(long timeNanos, long now) {
+    /** While the backlog is large, the time that its oldest message has waited. So the pauses grow until the backlog shrinks. */
+    synchronized long pauseNanos(long now) {
         Entry first = entries.peek();
-        return first != null
-                        && memory.isBehind(owner, bytes)
-                        && mayDeleteBacklog(entries.getLast().config(), timeNanos)
+        return first != null && memory.isBehind(owner, bytes)
                 ? Math.min(PAUSE_NANOS_MAX, now - first.queuedNanos())
                 : 0;
+    }
+
+    synchronized long bytes() {
+        return bytes;
     }
 
     synchronized @Nullable Entry peek() {
@@ -274,7 +196,6 @@ final class RepublishQueue {
         entries.remove();
         messages--;
         bytes -= first.bytes;
-        oldestTimeNanos = first.message.timeNanos();
     }
 
     /** The subscribers no longer need the memory of a message. */
@@ -295,7 +216,6 @@ final class RepublishQueue {
         long takenBytes = last < range.last ? taken * range.bytes / Math.max(1, range.messages) : range.bytes;
         messages -= taken + missing;
         bytes -= takenBytes;
-        oldestTimeNanos = found == null ? oldestTimeNanos : found.timeNanos();
         if (last < range.last) {
             entries.addFirst(range.withRest(last + 1, range.last, range.messages - taken, range.bytes - takenBytes));
         } else {

@@ -11,7 +11,10 @@ import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.raftsm.model.ReplicaEvent.MessagesToRepublish;
 import io.stanchion.thread.Threads;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -44,6 +47,9 @@ final class Republisher implements AutoCloseable {
     /** By stream ID. Changed with the lock of this object. */
     private final Map<Long, StreamRepublisher> streams = new ConcurrentHashMap<>();
 
+    /** The same streams by full name. Changed with the lock of this object. */
+    private final Map<String, StreamRepublisher> named = new ConcurrentHashMap<>();
+
     private volatile boolean isLeading;
 
     Republisher(JetStreamParts parts, StreamCatalog catalog, MemoryPlan plan) {
@@ -58,19 +64,29 @@ final class Republisher implements AutoCloseable {
         isLeading = leads;
     }
 
-    boolean isIdle() {
-        return streams.values().stream().allMatch(StreamRepublisher::isIdle);
+    long waitingBytes() {
+        return streams.values().stream()
+                .mapToLong(stream -> stream.queue().bytes())
+                .sum();
     }
 
     int pauseMicros(long streamId) {
         StreamRepublisher stream = streams.get(streamId);
         return stream == null
                 ? 0
-                : (int) TimeUnit.NANOSECONDS.toMicros(stream.queue().pauseNanos(timeNanos(), System.nanoTime()));
+                : (int) TimeUnit.NANOSECONDS.toMicros(pauseNanos(stream, new HashSet<>(), System.nanoTime()));
     }
 
-    private static long timeNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    /** Copies are never paused, or two streams could wait for each other. So the publishers also wait for the streams that their copies reach. */
+    private long pauseNanos(StreamRepublisher stream, Set<StreamRepublisher> seen, long now) {
+        long nanos = stream.queue().pauseNanos(now);
+        for (String name : stream.targets()) {
+            StreamRepublisher target = named.get(name);
+            if (target != null && seen.add(target)) {
+                nanos = Math.max(nanos, pauseNanos(target, seen, now));
+            }
+        }
+        return nanos;
     }
 
     /** Called on the apply thread, while the store still has the data of the large messages. */
@@ -78,7 +94,7 @@ final class Republisher implements AutoCloseable {
         JetStreamService service = catalog.services().get(stored.account());
         if (service != null) {
             StreamRepublisher stream = streams.computeIfAbsent(stored.streamId(), id -> start(stored, service));
-            stream.queue().add(stored, this::tryReadData, timeNanos(), System.nanoTime());
+            stream.queue().add(stored, this::tryReadData, System.nanoTime());
             thread.execute(stream::run);
         }
     }
@@ -86,13 +102,15 @@ final class Republisher implements AutoCloseable {
     private StreamRepublisher start(MessagesToRepublish stored, JetStreamService service) {
         Owner owner = Owner.of(stored.account(), stored.config().getName(), 0);
         forgetLater(stored.streamId());
-        return new StreamRepublisher(
+        StreamRepublisher stream = new StreamRepublisher(
                 context,
                 stored.streamId(),
                 owner,
                 new RepublishQueue(memory, owner),
-                service.newRepublishSender(stored.streamId()),
+                service.newRepublishSender(),
                 shares.computeIfAbsent(stored.account(), first -> new TimeSliceScheduler(thread, System::nanoTime)));
+        named.put(stream.fullName(), stream);
+        return stream;
     }
 
     private void forgetLater(long streamId) {
@@ -100,7 +118,12 @@ final class Republisher implements AutoCloseable {
     }
 
     private synchronized void forgetIfIdle(long streamId) {
-        if (streams.computeIfPresent(streamId, (id, stream) -> stream.isIdle() ? null : stream) != null) {
+        StreamRepublisher stream = Objects.requireNonNull(streams.get(streamId));
+        if (stream.isIdle()) {
+            streams.remove(streamId);
+            named.remove(stream.fullName(), stream);
+        } else {
+            stream.targets().clear();
             forgetLater(streamId);
         }
     }

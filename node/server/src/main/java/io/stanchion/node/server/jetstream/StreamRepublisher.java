@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,15 @@ final class StreamRepublisher {
         return queue;
     }
 
+    String fullName() {
+        return owner.account() + "/" + owner.user();
+    }
+
+    /** The {@link #fullName} of each stream that has lately got copies. Any thread. */
+    Set<String> targets() {
+        return sender.targets();
+    }
+
     /** Whether no message waits here, or for another stream. Any thread. */
     boolean isIdle() {
         return queue.peek() == null && sender.isIdle();
@@ -123,7 +133,7 @@ final class StreamRepublisher {
             if (next instanceof Kept kept) {
                 publishKept(kept);
             } else if (page.isEmpty()) {
-                lookUp((Range) next);
+                searchIndex((Range) next);
             } else {
                 publishStored(next.config(), page.element());
             }
@@ -158,23 +168,15 @@ final class StreamRepublisher {
         if (!CorruptDataException.reasonIn(fault).isEmpty()) {
             context.parts.onLeaderFault().accept("a message cannot be republished", fault);
         } else if (context.isLeading.getAsBoolean()) {
-            String stream = owner.account() + "/" + owner.user();
-            limitCounters().faults().record(Unit.COPY, "a message of stream " + stream + " is not republished", fault);
+            limitCounters()
+                    .faults()
+                    .record(Unit.COPY, "a message of stream " + fullName() + " is not republished", fault);
         }
     }
 
     private void publishKept(Kept kept) {
         if (tryPublish(kept.config(), kept.message(), kept.data(), () -> queue.release(kept))) {
             queue.remove(kept);
-        }
-    }
-
-    private void lookUp(Range range) {
-        long[] previous = range.previous();
-        if (previous == null) {
-            searchIndex(range);
-        } else {
-            page.add(new Position(range.first(), previous[previous.length - 1 - (int) (range.last() - range.first())]));
         }
     }
 

@@ -34,7 +34,7 @@ class RepublishQueueTest {
 
     private static void store(RepublishQueue to, StreamConfig config, long first, long last) {
         for (long sequence = first; sequence <= last; sequence++) {
-            to.add(new MessagesToRepublish("A", 1, config, List.of(message(sequence))), large -> null, 0, 0);
+            to.add(new MessagesToRepublish("A", 1, config, List.of(message(sequence))), large -> null, 0);
         }
     }
 
@@ -58,31 +58,12 @@ class RepublishQueueTest {
     }
 
     @Test
-    void shouldKeepOnlyAPositionAndPauseNobodyIfTheStreamDeletesNothing() {
-        store(queue, UNLIMITED, 1, 100_000);
+    void shouldPauseThePublishersOfAStreamThatDeletesNothing() {
+        store(queue, UNLIMITED, 1, 2);
+        assertThat(queue.pauseNanos(1_000)).isZero();
 
-        assertThat(memory.takenBytes()).isLessThan(14 << 20);
-        assertThat(queue.pauseNanos(0, 1_000)).isZero();
-        assertThat(drain()).startsWith("9..9").last().asString().matches("2\\d{4}\\.\\.100000");
-    }
-
-    @Test
-    void shouldPauseWhenTheBacklogNearsALimitOfTheStream() {
-        StreamConfig limited = StreamConfig.newBuilder().setMaxBytes(1L << 30).build();
-
-        store(queue, limited, 1, 300);
-        assertThat(queue.pauseNanos(0, 1_000)).isZero();
-        store(queue, limited, 301, 500);
-        assertThat(queue.pauseNanos(0, 1_000)).isEqualTo(1_000);
-    }
-
-    @Test
-    void shouldPauseWhenTheBacklogNearsTheMaximumAge() {
-        long hour = 3_600_000_000_000L;
-        store(queue, StreamConfig.newBuilder().setMaxAgeNanos(hour).build(), 1, 10);
-
-        assertThat(queue.pauseNanos(hour / 4, 1_000)).isZero();
-        assertThat(queue.pauseNanos(hour / 2, 1_000)).isEqualTo(1_000);
+        store(queue, UNLIMITED, 3, 3);
+        assertThat(queue.pauseNanos(1_000)).isEqualTo(1_000);
     }
 
     @Test
@@ -93,8 +74,8 @@ class RepublishQueueTest {
         store(other, BUCKET, 1, 1);
 
         assertThat(memory.takenBytes()).isBetween(50_000_000L, 56L << 20);
-        assertThat(queue.pauseNanos(0, 1_000)).isEqualTo(1_000);
-        assertThat(other.pauseNanos(0, 1_000)).isZero();
+        assertThat(queue.pauseNanos(1_000)).isEqualTo(1_000);
+        assertThat(other.pauseNanos(1_000)).isZero();
         assertThat(other.peek()).isInstanceOf(Kept.class);
     }
 
