@@ -9,7 +9,7 @@ package io.stanchion.raftsm.model.version;
  * changes wait for a {@link FeatureLevel}, so that released data stays readable.
  */
 public final class DataFormat {
-    public static final int VERSION = 8;
+    public static final int VERSION = 9;
 
     private DataFormat() {}
 
