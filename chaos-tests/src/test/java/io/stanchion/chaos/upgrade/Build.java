@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 record Build(String name, Path launcher, Path jars) {
     /** The commit from which the suite upgrades. CONTRIBUTING.md says when it may move forward. */
-    private static final String BASELINE = "a3533f488ddc949accdf1fd40fa99eed7fa0c39c";
+    private static final String BASELINE = "b6c5b8b6bda059d7327e559daeef94c99218e6c2";
 
     /** The build may have to download the dependencies of its time. */
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
