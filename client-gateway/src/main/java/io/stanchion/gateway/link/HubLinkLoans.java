@@ -20,12 +20,10 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 final class HubLinkLoans {
-    private static final RateLimitedLogger warnings =
-            new RateLimitedLogger(LoggerFactory.getLogger(HubLinkLoans.class)::warn);
-
     /** A lender that hangs must not make the handshake of the new link time out. */
     static final int RETURN_POLLS_MAX = 10;
 
+    private final RateLimitedLogger warnings = new RateLimitedLogger(LoggerFactory.getLogger(HubLinkLoans.class)::warn);
     private final Set<LinkServingState> links;
     private final NodeMetadata facts;
 
