@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stanchion.proto.jetstream.ConsumerAck;
 import io.stanchion.proto.jetstream.ConsumerRequest;
+import io.stanchion.proto.jetstream.ForwardedReport;
 import io.stanchion.proto.stream.PurgeProto;
 import io.stanchion.proto.stream.StreamCommand;
 import io.stanchion.testkit.SeededTest;
@@ -11,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Set;
@@ -24,11 +26,13 @@ final class ConsumerPrefetchSimulationTest {
     private static final int STEPS = 20_000;
     private static final int STEPS_PER_FAULT = 200;
     private static final int BACKLOG = 100;
+    private static final String NODE = "b";
 
     private final Queue<Runnable> toNode = new ArrayDeque<>();
     private final Queue<ConsumerRequest> toLeader = new ArrayDeque<>();
     private final List<ConsumerRequest> uncommitted = new ArrayList<>();
     private final Queue<Long> atClient = new ArrayDeque<>();
+    private final List<JetStreamLeader.Sent> passedOn = new ArrayList<>();
 
     /** The matches that are neither acknowledged nor deleted. */
     private final NavigableSet<Long> owed = new TreeSet<>();
@@ -53,7 +57,7 @@ final class ConsumerPrefetchSimulationTest {
     }
 
     /** An ack deadline hides a stall, because it repeats the message. */
-    @SeededTest
+    @SeededTest(regressions = 966430171779773781L)
     void shouldNeverWaitForAnAckDeadlineIfNothingIsLost(long seed) {
         ackWaitFactor = 1_000_000;
         simulate(seed, () -> {
@@ -154,7 +158,7 @@ final class ConsumerPrefetchSimulationTest {
             leader.buffer.clear();
         }
         if (random.nextBoolean()) {
-            elect();
+            elect(Map.of());
         }
     }
 
@@ -177,15 +181,20 @@ final class ConsumerPrefetchSimulationTest {
         runFrames(toNode.size());
     }
 
-    /** The node drops the buffer and the frames of the old leader, and repeats its acks. */
+    /** The node drops the buffer and the frames of the old leader, repeats its acks, and reports the deliveries that it has passed on. */
     private void elect() {
+        elect(Map.of(NODE, JetStreamLeader.reportOf(passedOn, Long.MAX_VALUE)));
+    }
+
+    private void elect(Map<String, ForwardedReport> reports) {
         toNode.clear();
         uncommitted.addAll(toLeader);
         toLeader.clear();
         toLeader.addAll(uncommitted);
         uncommitted.clear();
         log.term++;
-        leader = new JetStreamLeader(log, this::receive);
+        leader = new JetStreamLeader(log, this::receive, reports);
+        leader.route = List.of(NODE);
         leader.mesh = toNode::add;
     }
 
@@ -234,6 +243,7 @@ final class ConsumerPrefetchSimulationTest {
         consumerSequence = sent.consumerSequence();
         highest = Math.max(highest, sent.sequence());
         atClient.add(sent.sequence());
+        passedOn.add(sent);
         if (staleAcks.remove(sent.sequence())) {
             owed.remove(sent.sequence());
         }
