@@ -2,16 +2,12 @@ package io.stanchion.gateway.link;
 
 import io.stanchion.gateway.core.Nuid;
 import io.stanchion.gateway.link.NodeMetadata.Topic;
-import io.stanchion.limit.RateLimitedLogger;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a node that a hub has not dialled use the link of another node. Each node offers its links, and the borrower chooses one for each hub. When
@@ -23,7 +19,6 @@ final class HubLinkLoans {
     /** A lender that hangs must not make the handshake of the new link time out. */
     static final int RETURN_POLLS_MAX = 10;
 
-    private final RateLimitedLogger warnings = new RateLimitedLogger(LoggerFactory.getLogger(HubLinkLoans.class)::warn);
     private final Set<LinkServingState> links;
     private final NodeMetadata facts;
 
@@ -37,7 +32,6 @@ final class HubLinkLoans {
     private final Map<LinkGroup, String> borrowed = new HashMap<>();
 
     private final Map<LinkGroup, Return> returns = new HashMap<>();
-    private Set<LinkGroup> knownHubs = Set.of();
 
     private static final class Return {
         final String linkId;
@@ -77,7 +71,6 @@ final class HubLinkLoans {
         endReturns(offers);
         borrow(offers);
         report();
-        warnOfContestedNames(offers.keySet());
     }
 
     /** For each hub, the IDs of the links and of their nodes. */
@@ -148,24 +141,5 @@ final class HubLinkLoans {
         facts.set(
                 Topic.RETURNED_LINK,
                 returns.values().stream().map(pending -> pending.id).toList());
-    }
-
-    /** Nothing proves that the links of two users lead to the same hub, so they count as two hubs. */
-    private void warnOfContestedNames(Set<LinkGroup> ofOthers) {
-        Set<LinkGroup> hubs = new HashSet<>(ofOthers);
-        hubs.addAll(offered.keySet());
-        if (hubs.equals(knownHubs)) {
-            return;
-        }
-        Map<String, List<LinkGroup>> byName = hubs.stream().collect(Collectors.groupingBy(LinkGroup::claimedName));
-        for (List<LinkGroup> same : byName.values()) {
-            if (same.size() > 1 && !knownHubs.containsAll(same)) {
-                warnings.write(
-                        "hubs with the same name dial this cluster as different users; if they are one hub, its messages are delivered and"
-                                + " stored once for each user, so give all its remotes the same user links={}",
-                        same.stream().limit(2).map(LinkGroup::name).toList());
-            }
-        }
-        knownHubs = hubs;
     }
 }

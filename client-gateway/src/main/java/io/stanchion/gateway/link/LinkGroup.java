@@ -42,12 +42,13 @@ public record LinkGroup(String name, boolean hasServingNode) {
     }
 
     /**
-     * The links of one hub that dials. Any user can open such links and claim any name, so each user has groups of its own. The name is a path:
-     * our account, the user, and the hub's cluster and account.
+     * The links of one user from a hub that dials; see also {@link HubLogin#group}. The name is a path: our account, the user, and the hub's cluster
+     * and account.
      */
     public static LinkGroup ofDiallingHub(String account, String user, String cluster, String remoteAccount) {
         String path = Stream.of(account, user, cluster, remoteAccount)
-                .map(part -> shortened(part.replace("%", "%25").replace("/", "%2F"), PART_LENGTH_MAX))
+                .map(part ->
+                        shortened(part.replace("%", "%25").replace("/", "%2F").replace("*", "%2A"), PART_LENGTH_MAX))
                 .collect(Collectors.joining("/"));
         // Half of a surrogate pair would be another character in the log and on the other nodes.
         String encodable = new String(path.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
@@ -59,14 +60,19 @@ public record LinkGroup(String name, boolean hasServingNode) {
         return name.startsWith(DIALLING_HUB);
     }
 
-    /** The name of a hub that dials, without the user. */
-    String claimedName() {
-        return name.replaceFirst("/[^/]*/", "/");
+    /** For a hub that dials, whether its login has a name. */
+    boolean namesUser() {
+        return !name.split("/", -1)[1].isEmpty();
+    }
+
+    /** For a hub that dials, the group with {@code *} in place of the user. No user has that name, because names are escaped. */
+    LinkGroup withoutUser() {
+        return new LinkGroup(name.replaceFirst("/[^/]*/", "/*/"), true);
     }
 
     /**
      * Returns the groups without the dialling hubs beyond {@link #DIALLING_HUBS_MAX}. Accounts take turns, and so do the users of an account. So
-     * a user with many hubs displaces no other user.
+     * a restricted user with many hubs displaces no other user.
      */
     public static Set<LinkGroup> withinLimit(Set<LinkGroup> groups) {
         if (groups.size() <= DIALLING_HUBS_MAX) {

@@ -36,6 +36,7 @@ public final class LinkServingCoordinator {
     private final LostAckRecovery lostAcks;
     private final ReversedLinkGuard reversedLinks;
     private final HubLinkLoans loans;
+    private final HubLoginRegistry hubLogins;
     private volatile ToLongFunction<String> epochs = name -> 0;
     private volatile BooleanSupplier mayBeReplaced = () -> false;
 
@@ -50,6 +51,7 @@ public final class LinkServingCoordinator {
         this.lostAcks = new LostAckRecovery(links, facts);
         this.reversedLinks = new ReversedLinkGuard(links, facts);
         this.loans = new HubLinkLoans(outbound, facts);
+        this.hubLogins = new HubLoginRegistry(facts);
         var unused = facts.listen(NodeMetadata.Topic.OFFERED_LINK, this::startPolling);
         if (!facts.ofOthers(NodeMetadata.Topic.OFFERED_LINK).isEmpty()) {
             startPolling();
@@ -85,10 +87,19 @@ public final class LinkServingCoordinator {
         }
     }
 
+    /**
+     * Whether another node has a link of this hub and user, but in another group. That happens while the nodes reload one after the other, if the user
+     * gets its first permissions or loses all of them. Two groups would store each message twice, so this node must borrow that link meanwhile.
+     */
+    public boolean wouldSplitHub(HubLogin login) {
+        return hubLogins.contradicts(login);
+    }
+
     /** To be called before the link of a hub that dials is established. The result completes when the node no longer uses another node's link to that hub. */
-    public CompletableFuture<Void> prepareForHub(Link link, LinkGroup hub) {
+    public CompletableFuture<Void> prepareForHub(Link link, HubLogin login) {
         startPolling();
-        return loans.replaceWith(link, hub);
+        hubLogins.add(link, login);
+        return loans.replaceWith(link, login.group());
     }
 
     private void poll() {
@@ -97,6 +108,7 @@ public final class LinkServingCoordinator {
         lostAcks.poll();
         reversedLinks.poll();
         loans.poll();
+        hubLogins.poll();
     }
 
     void onClosed(LinkServingState link) {

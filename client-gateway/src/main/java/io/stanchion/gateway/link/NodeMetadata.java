@@ -49,6 +49,8 @@ public final class NodeMetadata {
         SERVICE_PERIOD,
         /** The servers to which the node has dialled a link with {@code hub: true}. */
         DIALLED_SPOKE,
+        /** Each {@link HubLogin} of the hubs that have dialled the node. */
+        HUB_LOGIN,
         /** One link of each hub that has dialled the node. */
         OFFERED_LINK,
         /** The offered links of other nodes that the node uses. */

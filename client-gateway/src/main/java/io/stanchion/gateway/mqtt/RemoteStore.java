@@ -81,7 +81,7 @@ final class RemoteStore extends MqttStore {
         return publishWillIfHeld(key, record).thenCompose(rest -> super.release(key, former, rest));
     }
 
-    /** Whoever has taken or released the session meanwhile has published the will. The result is the record without the will. */
+    /** If another connection has taken or released the session meanwhile, it has published the will. The result is the record without the will. */
     private CompletableFuture<SessionRecord> publishWillIfHeld(String key, SessionRecord record) {
         if (!record.hasWill()) {
             return CompletableFuture.completedFuture(record);

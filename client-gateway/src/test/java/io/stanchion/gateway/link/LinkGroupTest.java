@@ -22,6 +22,18 @@ class LinkGroupTest {
     }
 
     @Test
+    void shouldJoinOnlyTheUnrestrictedUsersOfOneAccount() {
+        assertThat(groupOf("A", "ann", false))
+                .isEqualTo(groupOf("A", "CN=bob/x", false))
+                .isNotIn(groupOf("B", "ann", false), groupOf("A", "*", true), groupOf("A", "", true));
+        assertThat(groupOf("A", "ann", true)).isNotEqualTo(groupOf("A", "eve", true));
+    }
+
+    private static LinkGroup groupOf(String account, String user, boolean isRestricted) {
+        return new HubLogin(LinkGroup.ofDiallingHub(account, user, "hub", "B"), isRestricted).group();
+    }
+
+    @Test
     void shouldHaveTheSameNameInTheLogAndOnOtherNodes() {
         for (String cluster : List.of(
                 "half" + (char) 0xD800, "x" + Character.toString(0x1F600).repeat(50))) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the requests of a link reach a service. The test plays the other server. */
@@ -303,22 +304,45 @@ class LinkServingCoordinatorTest {
         assertThat(facts.own()).isEmpty();
     }
 
-    @Test
-    void shouldWarnOfAHubNameWithTwoUsers() {
+    @ParameterizedTest
+    @CsvSource({"true, count as several hubs", "false, count as one hub"})
+    void shouldWarnOfAHubNameWithTwoUsers(boolean isRestricted, String warning) throws Exception {
         NodeMetadata facts = new NodeMetadata();
-        facts.setPeer("b", offer("1"));
-        facts.setPeer(
-                "c",
-                Map.of(
-                        Topic.OFFERED_LINK,
-                        List.of("2 "
-                                + LinkGroup.ofDiallingHub("$G", "bob", "far", "$G")
-                                        .name())));
-        try (AuditLines log = new AuditLines(HubLinkLoans.class)) {
-            new HubLinkLoans(Set.of(), facts).poll();
+        HubLogin other = new HubLogin(LinkGroup.ofDiallingHub("$G", "bob", "far", "$G"), isRestricted);
+        facts.setPeer("b", Map.of(Topic.HUB_LOGIN, List.of(other.toText())));
 
-            assertThat(log.lines()).singleElement().asString().contains("the same user");
+        try (AuditLines log = new AuditLines(HubLoginRegistry.class)) {
+            HubLoginRegistry logins = new HubLoginRegistry(facts);
+            logins.poll();
+            assertThat(log.lines()).isEmpty();
+
+            logins.add(connectHub().connection, new HubLogin(HUB, false));
+            logins.poll();
+            assertThat(log.lines()).singleElement().asString().contains(warning, "ann", "bob");
         }
+    }
+
+    @Test
+    void shouldNotLetAUserHaveTwoGroupsForOneHub() {
+        node.context.facts().setPeer("b", Map.of(Topic.HUB_LOGIN, List.of(new HubLogin(HUB, true).toText())));
+
+        assertThat(serving.wouldSplitHub(new HubLogin(HUB, false))).isTrue();
+        assertThat(serving.wouldSplitHub(new HubLogin(HUB, true))).isFalse();
+        assertThat(serving.wouldSplitHub(new HubLogin(LinkGroup.ofDiallingHub("$G", "bob", "far", "$G"), false)))
+                .isFalse();
+    }
+
+    @Test
+    void shouldCloseTheUnrestrictedOneOfTwoContradictingLinksUnlessTheLoginsHaveNoName() throws Exception {
+        LinkGroup nameless = LinkGroup.ofDiallingHub("$G", "", "far", "$G");
+        Link own = connectHub().connection;
+        result(serving.prepareForHub(own, new HubLogin(HUB, false)));
+
+        List<String> logins = List.of(new HubLogin(HUB, true).toText(), new HubLogin(nameless, true).toText());
+        node.context.facts().setPeer("b", Map.of(Topic.HUB_LOGIN, logins));
+
+        await().until(own::isClosed);
+        assertThat(serving.wouldSplitHub(new HubLogin(nameless, false))).isFalse();
     }
 
     private static Map<Topic, List<String>> offer(String linkId) {

@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
+import io.stanchion.gateway.link.HubLogin;
 import io.stanchion.gateway.link.Link;
 import io.stanchion.gateway.link.LinkContext;
 import io.stanchion.gateway.link.LinkDialect;
@@ -108,6 +109,8 @@ final class AcceptedLeafDialect implements LinkDialect {
                         "the other server is a hub, and must reconnect once to learn the cluster name",
                         "",
                         CloseReason.CLIENT_CLOSED);
+            } else if (hello.isHub() && context.serving().wouldSplitHub(loginOfHub(hello))) {
+                link.fail(HubLogin.SPLIT_REASON, "", CloseReason.CLIENT_CLOSED);
             } else if (tryAdmit(hello)) {
                 link.continueAfter(endLoan(hello), () -> {
                     establish(hello);
@@ -117,14 +120,16 @@ final class AcceptedLeafDialect implements LinkDialect {
         });
     }
 
-    private LinkGroup groupOfHub(SpokeConnectOptions hello) {
-        return LinkGroup.ofDiallingHub(
-                login.user().account(), login.stableIdentity(), hello.cluster(), hello.remoteAccount());
+    private HubLogin loginOfHub(SpokeConnectOptions hello) {
+        User user = login.user();
+        return new HubLogin(
+                LinkGroup.ofDiallingHub(user.account(), login.stableIdentity(), hello.cluster(), hello.remoteAccount()),
+                !user.permissions().areAll());
     }
 
     private CompletableFuture<Void> endLoan(SpokeConnectOptions hello) {
         return hello.isHub()
-                ? context.serving().prepareForHub(link, groupOfHub(hello))
+                ? context.serving().prepareForHub(link, loginOfHub(hello))
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -202,7 +207,7 @@ final class AcceptedLeafDialect implements LinkDialect {
         traffic.binding().beforeEachSend(rules::onSending);
         SpokeInterest interest = new SpokeInterest(link, rules, traffic.binding()::onInterest);
         LinkServingState served = hello.isHub()
-                ? context.serving().open(link, role.peer(), groupOfHub(hello), hello.name())
+                ? context.serving().open(link, role.peer(), loginOfHub(hello).group(), hello.name())
                 : context.serving().open(link, role.peer(), hello.cluster(), hello.name());
         established = new Established(hello, account, rules, traffic, interest, served);
         rules.inboxWildcards().forEach(traffic::announce);

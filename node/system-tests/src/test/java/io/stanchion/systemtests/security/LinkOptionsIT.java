@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManager;
@@ -76,6 +77,11 @@ class LinkOptionsIT {
                 imports: [{ service { account: EDGE, subject: "edge.ask" } }, { stream { account: EDGE, subject: "edge.news" } }]
               }
             }
+            """;
+
+    private static final String THREE_USERS = """
+            jetstream { domain: spoke }
+            authorization { timeout: 30, users: [{ user: a, password: pw }, { user: b, password: pw }, { user: c, password: pw }] }
             """;
 
     private final int port = LoopbackPorts.free(8);
@@ -316,6 +322,66 @@ class LinkOptionsIT {
             assertMappedOnce(hub, clients.get(2), name);
             assertMirrored(hub, clients.get(0), name);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldRepeatNoMessageOfAHubWithAUserForEachLink(int links) throws Exception {
+        TestCluster spoke = cluster(3, node -> THREE_USERS + leafPort(port + node, "no_advertise: true"));
+        RawNatsClient hub = startHubAs(List.of("a", "b", "c").subList(0, links));
+        List<RawNatsClient> clients = new ArrayList<>();
+        for (TestNode node : spoke.nodes()) {
+            clients.add(closing(RawNatsClient.logIn(node.clientPort(), "a", "pw")));
+        }
+        await().until(() -> linkedNodes(spoke) == links);
+
+        for (RawNatsClient client : clients) {
+            assertLinked(hub, client);
+        }
+        assertStoredOnce(hub, clients.get(0));
+        assertDelivered(hub, "once");
+
+        TestNode serving = spoke.nodes().stream()
+                .filter(node -> node.page("/leafz").toString().contains("\"served\""))
+                .findAny()
+                .orElseThrow();
+        clients.remove(spoke.nodes().indexOf(serving));
+        serving.stopAbruptly();
+        assertStoredOnce(hub, clients.get(0), "after");
+    }
+
+    @Test
+    void shouldRepeatNoMessageOfAHubWhileItsUserGetsPermissionsNodeByNode() throws Exception {
+        TestCluster spoke = cluster(3, node -> THREE_USERS + leafPort(port + node, "no_advertise: true"));
+        RawNatsClient hub = startHubAs(List.of("b", "b"));
+        RawNatsClient client = closing(RawNatsClient.logIn(spoke.nodes().get(0).clientPort(), "a", "pw"));
+        UnaryOperator<String> restrict =
+                text -> text.replace("user: b,", "user: b, permissions { publish { deny: x } },");
+        await().until(() -> linkedNodes(spoke) == 2);
+
+        spoke.nodes().get(0).reload(restrict);
+        await().during(Duration.ofSeconds(3)).until(() -> linkedNodes(spoke) == 1); // the hub dials each second
+        assertLinked(hub, client);
+        assertStoredOnce(hub, client, "during");
+
+        spoke.nodes().get(1).reload(restrict);
+        await().until(() -> linkedNodes(spoke) == 2);
+        assertLinked(hub, client);
+        assertStoredOnce(hub, client, "after");
+    }
+
+    /** The hub dials one node with each user. */
+    private RawNatsClient startHubAs(List<String> users) throws Exception {
+        List<String> remotes = IntStream.range(0, users.size())
+                .mapToObj(i -> "{ url: 'nats://%s:pw@127.0.0.1:%d', hub: true }".formatted(users.get(i), port + i))
+                .toList();
+        return start(Kind.REFERENCE, "leafnodes { remotes: %s }".formatted(remotes));
+    }
+
+    private static long linkedNodes(TestCluster spoke) {
+        return spoke.nodes().stream()
+                .filter(node -> !node.page("/leafz").path("leafs").isEmpty())
+                .count();
     }
 
     @Test
