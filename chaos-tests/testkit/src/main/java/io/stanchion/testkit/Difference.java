@@ -447,8 +447,8 @@ public enum Difference {
     REPUBLISH_BACKLOG(
             Area.COPIES,
             "Queues republished messages in memory. It disconnects a slow subscriber, and lets the queue of a slow link grow.",
-            "[Waits for a slow node or link](jetstream.md#republish), and pauses the publishers of the stream meanwhile. Drops and logs a message that has not fitted into the memory, and is deleted before its turn.",
-            "The memory of a node is limited, and all accounts share it."),
+            "[Waits for a slow node or link](jetstream.md#republish), and queues on disk what does not fit into the memory. Pauses the publishers of the stream in the first second, and beyond about a tenth of the free disk space. Drops and logs messages beyond a fifth.",
+            "All accounts share the memory and the disk of a node."),
     SOURCE_CYCLES(
             Area.COPIES,
             "Accepts a cycle of sources if the filters do not overlap with the subjects of the streams, and a stream that is its own"
@@ -714,8 +714,8 @@ public enum Difference {
     HUB_THAT_DIALS(
             Area.LINKS,
             "With `hub: true`, each server of the hub dials, and two links to one spoke server duplicate messages. A hub reaches only the spoke servers that it has dialled, and only the streams and consumers that these servers lead.",
-            "As the hub, keeps [one link to each spoke server](leaf-nodes.md#a-hub-that-dials), named after the cluster. As the spoke, joins a hub to all nodes, whichever it has dialled. Tells hubs apart by user, cluster name and account: a hub that dials with several users counts as several hubs, so its messages repeat, and the nodes warn. Serves streams, imports and mappings for up to 768 hubs that dial.",
-            "A second link would duplicate messages. All streams have one leader, which a hub cannot choose. If the name alone identified a hub, any user could claim it and silence that hub."),
+            "As the hub, keeps [one link to each spoke server](leaf-nodes.md#a-hub-that-dials), named after the cluster. As the spoke, joins a hub to all nodes, whichever it has dialled. Tells hubs apart by cluster name and account, and by user if the user has permissions. So the messages of a hub that dials with several such users repeat, and the nodes warn. Two hubs that it cannot tell apart must each dial all nodes. Serves streams, imports and mappings for up to 768 hubs that dial.",
+            "A second link would duplicate messages. All streams have one leader, which a hub cannot choose. If the name alone identified a hub, a restricted user could claim it, and silence that hub or get its private replies."),
     GATEWAY_INTEREST_AT_HUB(
             Area.LINKS,
             "As a spoke with gateways, tells the hub only the subscriptions behind gateways that exist when the link opens. Returns their replies only if the spoke subscribes to the reply subject too. Each server passes on what it receives, so messages circulate for ever if two clusters are spokes of one hub and both links permit them.",

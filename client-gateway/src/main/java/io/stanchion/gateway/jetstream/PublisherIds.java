@@ -1,5 +1,6 @@
 package io.stanchion.gateway.jetstream;
 
+import io.stanchion.gateway.core.CrossAccountSender;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.PublishingClient;
 import io.stanchion.gateway.core.ServerSender;
@@ -20,13 +21,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublisherIds {
     private static final int HASH_BITS = 12;
+
+    /** The clients of other accounts have this many publishers of their own, behind those of this account. */
+    private static final int FOREIGN_PUBLISHERS = 256;
+
     private static final long HASH_FACTOR = 0x9e3779b97f4a7c15L;
 
     /** Further requests do not wait. */
     private static final int WAITING_MAX = 1024;
 
-    private final AtomicReferenceArray<Publisher> publishers = new AtomicReferenceArray<>(1 << HASH_BITS);
-    private final Publisher republisher = new Publisher(StreamPublication.REPUBLISHER);
+    private final AtomicReferenceArray<Publisher> publishers =
+            new AtomicReferenceArray<>((1 << HASH_BITS) + FOREIGN_PUBLISHERS);
+    private final Publisher republisher = new Publisher(StreamPublication.UNPAUSED_PREFIX + "republish");
     private final AtomicInteger waiting = new AtomicInteger();
     private final String account;
     private final LimitCounters limitCounters;
@@ -98,7 +104,8 @@ final class PublisherIds {
         int index = indexOf(sender);
         Publisher known = publishers.get(index);
         if (known == null) {
-            publishers.compareAndSet(index, null, new Publisher("$JS." + index));
+            String prefix = sender instanceof CrossAccountSender ? StreamPublication.UNPAUSED_PREFIX : "$JS.";
+            publishers.compareAndSet(index, null, new Publisher(prefix + index));
             known = publishers.get(index);
         }
         return known;
@@ -107,7 +114,8 @@ final class PublisherIds {
     /** The sender itself is no key, because an import creates one for each message. */
     private static int indexOf(PublishingClient sender) {
         long hash = (sender.source() + sender.publishOrder().connectedNanos()) * HASH_FACTOR;
-        return (int) (hash >>> (Long.SIZE - HASH_BITS));
+        int index = (int) (hash >>> (Long.SIZE - HASH_BITS));
+        return sender instanceof CrossAccountSender ? (1 << HASH_BITS) + index % FOREIGN_PUBLISHERS : index;
     }
 
     /**

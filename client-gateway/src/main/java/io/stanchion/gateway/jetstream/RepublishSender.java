@@ -59,6 +59,11 @@ public final class RepublishSender {
         return window.bytes() == 0;
     }
 
+    /** Whether further copies must wait until other streams have stored the earlier ones. */
+    public boolean waitsForStreams() {
+        return window.isCongested();
+    }
+
     /**
      * Returns null if the message is not republished, or if nobody listens.
      *

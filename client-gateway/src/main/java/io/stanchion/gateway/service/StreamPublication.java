@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A message for a JetStream stream, see {@link StreamRecordCursor}. Exactly one of the callbacks is called, on any thread; it must not block. */
 public interface StreamPublication extends AppendableMessage {
-    /** The {@link #publisher} of all republished messages. A backlog of republishing shrinks only if they are stored, so it never pauses them. */
-    String REPUBLISHER = "$JS.republish";
+    /**
+     * Begins the {@link #publisher} of the messages that a backlog of republishing never pauses. A backlog shrinks only if the republished messages
+     * are stored. And imported messages would fill the queue of the log for all accounts, because it does not pause their publishers in time.
+     */
+    String UNPAUSED_PREFIX = "$JS.unpaused.";
 
     /** The command of an atomic batch must fit into a log entry. The records of a larger batch are its {@link #largeData}. */
     int ATOMIC_COMMAND_BYTES_MAX = 4_000_000;

@@ -21,6 +21,7 @@ import io.stanchion.gateway.core.account.Import.Kind;
 import io.stanchion.gateway.core.account.RequestInfoHeader;
 import io.stanchion.gateway.core.router.IngressOrigin;
 import io.stanchion.gateway.core.router.Router;
+import io.stanchion.gateway.service.StreamPublication;
 import io.stanchion.limit.Limit;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -106,6 +107,19 @@ class StreamImportsTest {
         other.publish(message("o.late", ROOT));
 
         assertThat(stored()).containsExactly("s.o.client", "s.o.event");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldLetTheStreamPauseOnlyThePublishersOfItsOwnAccount(Kind kind) {
+        connect(kind, "o", "s.o");
+
+        other.publish(message("o", ROOT));
+        js.router.publish(message("s.own", ROOT));
+
+        assertThat(js.log.streamPublications)
+                .extracting(each -> each.publisher().startsWith(StreamPublication.UNPAUSED_PREFIX))
+                .containsExactly(true, false);
     }
 
     @Test

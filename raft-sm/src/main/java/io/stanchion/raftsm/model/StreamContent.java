@@ -285,12 +285,6 @@ public sealed class StreamContent permits ChannelContent {
         return search.isFinished() ? 0 : WorkBudget.UNFINISHED;
     }
 
-    /** For a stored message, the one before it with the same subject; 0 if there is none, or {@link WorkBudget#UNFINISHED}. */
-    public long previousOfSubject(long sequence, WorkBudget work) {
-        ByteString subject = Objects.requireNonNull(runFrom(sequence)).subjectAt(sequence);
-        return sequence == first ? 0 : lastUpTo(SubjectFilter.literal(subject), sequence - 1, work);
-    }
-
     /** The last message with exactly this subject; 0 if there is none, or if the cache of the index does not have the subject. */
     public long lastIfCached(ByteString subject) {
         return index.getIfCached(SubjectRow.key(index, space, subject)) instanceof SubjectRow row && hasMessages(row)

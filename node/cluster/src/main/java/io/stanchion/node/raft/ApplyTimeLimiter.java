@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * collector, costs a few round trips and stops nobody.
  *
  * <p>The leader republishes messages after it has applied them. If that is behind, it names a pause, which holds up only the messages for
- * that stream, apart from republished ones. The pause also counts as their apply time, so that only a few messages follow it.
+ * that stream, apart from republished and imported ones. The pause also counts as their apply time, so that only a few messages follow it.
  *
  * <p>Owned by the thread that works for {@link BatchingProposer}.
  */
@@ -128,7 +128,9 @@ final class ApplyTimeLimiter {
     }
 
     private @Nullable Pause pauseOf(ProposalItem item) {
-        return pauses.isEmpty() || StreamPublication.REPUBLISHER.equals(item.publisher())
+        return pauses.isEmpty()
+                        || (item instanceof ProposalItem.MessagePart message
+                                && message.publisher().startsWith(StreamPublication.UNPAUSED_PREFIX))
                 ? null
                 : pauses.get(pauseKeyOf(item));
     }

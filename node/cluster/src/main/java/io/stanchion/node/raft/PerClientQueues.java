@@ -201,11 +201,10 @@ final class PerClientQueues {
                 : publishers.computeIfAbsent(indexOf(publisher), index -> new Flow(index, QUANTUM_BYTES));
     }
 
-    /** Republished messages must not wait behind a client that is paused for them. */
+    /** A publisher that is never paused must not share the flow of a paused one. */
     private int indexOf(String publisher) {
-        return publisher.equals(StreamPublication.REPUBLISHER)
-                ? -1
-                : (publisher.hashCode() * hashFactor) >>> (Integer.SIZE - FLOW_BITS);
+        int index = (publisher.hashCode() * hashFactor) >>> (Integer.SIZE - FLOW_BITS);
+        return publisher.startsWith(StreamPublication.UNPAUSED_PREFIX) ? ~index : index;
     }
 
     /** Takes an item that has waited this long; null if there is none. */

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * db/        RocksDB
  * install/   a checkpoint that is being pulled
  * serve/     checkpoints that other nodes are copying
+ * spool/     messages that wait to be republished
  * </pre>
  *
  * The files about corrupt data are described in {@link QuarantineDirectory}, those of a fault-tolerance group in {@link SharedDirectoryLock}.
@@ -42,6 +43,9 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
     /** The directory with the JWTs that were fetched from an account server. */
     public static final String ACCOUNTS = "accounts";
 
+    /** The directory with temporary files, which each start deletes. */
+    public static final String SPOOL = "spool";
+
     private static final List<String> DATA =
             List.of("raft", "db", "install", "serve", RefusedCommandsFile.NAME, RefusedCommands.REPLAY_MARKER);
     private static final List<String> OWN_FILES = List.of(
@@ -49,6 +53,7 @@ public final class DataDirectory implements IncarnationCounter, AutoCloseable {
             NodeIdentityFile.FILE + AtomicFileWriter.NEXT,
             EncryptionKeyCheckFile.NAME,
             ACCOUNTS,
+            SPOOL,
             OcspSettings.SUBDIRECTORY,
             DirectoryLock.FILE,
             "raft",

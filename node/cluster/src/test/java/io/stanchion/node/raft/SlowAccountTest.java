@@ -114,7 +114,7 @@ class SlowAccountTest extends LogFixture {
     }
 
     @Test
-    void shouldNotPauseRepublishedMessages() {
+    void shouldNotPauseRepublishedOrImportedMessages() {
         publishIn("EVE", 1);
         turn();
         ManualBatchSubmitter.Attempt first = leader.last();
@@ -123,7 +123,7 @@ class SlowAccountTest extends LogFixture {
 
         publishIn("EVE", 10);
         for (int i = 0; i < 3; i++) {
-            log.publish(new TestPublication("EVE/orders", StreamPublication.REPUBLISHER, "x"));
+            log.publish(new TestPublication("EVE/orders", StreamPublication.UNPAUSED_PREFIX + i, "x"));
         }
         pass(SECOND - 1);
 

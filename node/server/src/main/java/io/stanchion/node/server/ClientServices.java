@@ -14,10 +14,10 @@ import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.resolver.AccountResolver;
 import io.stanchion.node.server.jetstream.JetStreamNode;
 import io.stanchion.node.server.jetstream.JetStreamParts;
+import io.stanchion.node.server.jetstream.SpoolDirectory;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,17 +56,17 @@ final class ClientServices {
     private volatile State state = State.BUILT;
 
     /** @throws IOException if the client port is in use, or the external NATS server is unreachable */
-    ClientServices(NodeContext node, Path dataDirectory, ReplicaEventDispatcher events, StartupBanner banner)
+    ClientServices(NodeContext node, NodeStorage storage, ReplicaEventDispatcher events, StartupBanner banner)
             throws IOException, InterruptedException {
         this.node = node;
         this.transport = new ClientTransport(node, counters);
         this.accounts = new ClientAccounts(
                 node.config(),
-                dataDirectory,
+                storage.data().root(),
                 gateway(),
                 node.accounts().system().router());
         this.delivery = new DeliveryServices(node, transport.paths(), counters);
-        this.jetStream = newJetStream(events);
+        this.jetStream = newJetStream(events, storage.spools());
         this.mqtt = jetStream == null ? MqttService.withoutJetStream(node.accounts(), node.timers()) : jetStream.mqtt();
         gateway().state().serveMqtt(mqtt);
         this.stan = new StanNode(node, transport, delivery, jetStream, counters);
@@ -86,7 +86,7 @@ final class ClientServices {
     }
 
     /** Returns null if JetStream is off. Such a node still answers a leader that asks it to confirm the term. */
-    private @Nullable JetStreamNode newJetStream(ReplicaEventDispatcher events) {
+    private @Nullable JetStreamNode newJetStream(ReplicaEventDispatcher events, SpoolDirectory spools) {
         LocalReplica replica = node.replica();
         LeaderCallEndpoint calls = delivery.calls();
         boolean isOn = node.config().jetStream().isOn();
@@ -109,6 +109,7 @@ final class ClientServices {
                         leadership(),
                         delivery.prefetched(),
                         calls,
+                        spools,
                         node.member().disk()::isShort,
                         node.member().reports()::onLeaderFault));
         events.register(created);

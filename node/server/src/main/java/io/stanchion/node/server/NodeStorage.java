@@ -3,6 +3,7 @@ package io.stanchion.node.server;
 import io.stanchion.gateway.security.tls.NativeCryptography;
 import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.StreamingConfig;
+import io.stanchion.node.server.jetstream.SpoolDirectory;
 import io.stanchion.node.storage.DataDirectory;
 import io.stanchion.node.storage.DataDirectoryException;
 import io.stanchion.node.storage.DiskSpaceMonitor;
@@ -21,7 +22,12 @@ import org.slf4j.LoggerFactory;
  * @param space monitors the free disk space
  * @param database of which the directory is a cache, or that mirrors it
  */
-record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor space, NodeSqlDatabase database) {
+record NodeStorage(
+        DataDirectory data,
+        Encryption encryption,
+        DiskSpaceMonitor space,
+        SpoolDirectory spools,
+        NodeSqlDatabase database) {
     private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
 
     /**
@@ -49,7 +55,9 @@ record NodeStorage(DataDirectory data, Encryption encryption, DiskSpaceMonitor s
             closeStack.add("data directory", data, () -> {}); // locked until nothing of this process can write there
             DiskSpaceMonitor space =
                     new DiskSpaceMonitor(data.root(), streaming.disk().freeBytesMin());
-            return new NodeStorage(data, encryption, closeStack.add("disk space", space), database);
+            SpoolDirectory spools = SpoolDirectory.open(
+                    data.root().resolve(DataDirectory.SPOOL), encryption, () -> space.freeBytes() - space.lowBytes());
+            return new NodeStorage(data, encryption, closeStack.add("disk space", space), spools, database);
         } catch (DataDirectoryException e) {
             throw new IOException(streaming.directoryLocation() + ": " + e.getMessage(), e);
         }

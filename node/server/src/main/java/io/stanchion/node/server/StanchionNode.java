@@ -116,7 +116,7 @@ public final class StanchionNode implements AutoCloseable {
         this.lines = new StartupBanner(
                 config, () -> replica.machine().view().totals().channels());
         NodeContext context = new NodeContext(config, accounts, links, replica, member, timers, closeStack);
-        this.clients = new ClientServices(context, storage.data().root(), reports, lines);
+        this.clients = new ClientServices(context, storage, reports, lines);
 
         this.serverLinks = closeStack.add(
                 "ports for links",

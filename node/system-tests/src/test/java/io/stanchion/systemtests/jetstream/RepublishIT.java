@@ -15,6 +15,7 @@ import io.stanchion.testkit.LinkKind;
 import io.stanchion.testkit.Suite;
 import io.stanchion.testkit.TcpProxy;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,10 +135,10 @@ class RepublishIT {
 
     /** The messages exceed the memory of the leader and the queue of the link. */
     @Test
-    void shouldReadMessagesFromTheStreamWhenAStalledLinkHasRoomAgain() throws Exception {
-        int messages = 12;
+    void shouldRepublishDeletedMessagesWhenAStalledLinkHasRoomAgain() throws Exception {
+        int messages = 16;
         withLink((js, link, copies) -> {
-            js.createStream("'republish':{'src':'s.>','dest':'copy.>'}");
+            js.createStream("'max_msgs_per_subject':1,'republish':{'src':'s.>','dest':'copy.>'}");
             JetStreamInbox acks = js.newInbox(); // a new subscription would wait for the link
 
             link.stall();
@@ -157,25 +158,31 @@ class RepublishIT {
     }
 
     @Test
-    void shouldPauseThePublishersOfAStreamWhoseCopiesWaitInTheNextStream() throws Exception {
-        String body = "x".repeat(100_000);
+    void shouldPauseThePublishersOnlyAtFirstIfTheCopiesOfTheNextStreamWaitForAStalledLink() throws Exception {
+        int messages = 100;
+        String body = "x".repeat(900_000);
         withLink((js, link, copies) -> {
             js.createStream("'republish':{'src':'s.>','dest':'next.>'}");
             js.createNamed("B", "'subjects':['next.>'],'republish':{'src':'next.>','dest':'copy.>'}");
             JetStreamInbox acks = js.newInbox();
 
             link.stall();
-            int sent = 0;
-            for (int longPauses = 0; longPauses < 2; ) {
-                assertThat(++sent).as("messages without a pause").isLessThan(500);
+            List<Long> waitNanos = new ArrayList<>();
+            for (int i = 1; i <= messages; i++) {
                 long begin = System.nanoTime();
                 js.send("s.key", acks.subject(), body);
-                acks.next().json().has("'seq':" + sent);
-                longPauses += System.nanoTime() - begin > JetStreamClient.nanos(900) ? 1 : 0;
+                acks.next().json().has("'seq':" + i);
+                waitNanos.add(System.nanoTime() - begin);
             }
             link.heal();
 
-            assertThat(copies.next(sent)).hasSize(sent);
+            assertThat(waitNanos).anyMatch(nanos -> nanos > JetStreamClient.nanos(300));
+            assertThat(waitNanos)
+                    .filteredOn(nanos -> nanos > JetStreamClient.nanos(900))
+                    .hasSizeLessThan(messages / 3);
+            for (int i = 1; i <= messages; i++) {
+                assertThat(copies.next().body().length()).isEqualTo(body.length());
+            }
         });
     }
 

@@ -29,5 +29,6 @@ public record JetStreamParts(
         LeaderTermLifecycle leadership,
         PrefetchedDeliveries prefetched,
         LeaderCallEndpoint calls,
+        SpoolDirectory spools,
         BooleanSupplier isDiskShort,
         BiConsumer<String, Throwable> onLeaderFault) {}

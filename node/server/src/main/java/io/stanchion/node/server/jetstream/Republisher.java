@@ -104,9 +104,8 @@ final class Republisher implements AutoCloseable {
         forgetLater(stored.streamId());
         StreamRepublisher stream = new StreamRepublisher(
                 context,
-                stored.streamId(),
                 owner,
-                new RepublishQueue(memory, owner),
+                new RepublishQueue(memory, parts.spools(), owner),
                 service.newRepublishSender(),
                 shares.computeIfAbsent(stored.account(), first -> new TimeSliceScheduler(thread, System::nanoTime)));
         named.put(stream.fullName(), stream);
