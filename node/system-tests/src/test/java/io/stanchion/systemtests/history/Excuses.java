@@ -189,6 +189,7 @@ final class Excuses {
             new Rule(Difference.INTEREST_CLEANUP, "stream/state/messages", Excuses::hasRemovedUnneededMessage),
             new Rule(Difference.UNCLAIMED_AFTER_LATE_START, "stream/state/messages", Excuses::hasKeptUnclaimedMessage),
             new Rule(Difference.PURGE_AND_REDELIVERY, "stream/state/messages", Excuses::hasKeptUnacknowledgedMessage),
+            new Rule(Difference.PURGE_AND_REDELIVERY, "stream/state/first_seq", Excuses::hasKeptUnacknowledgedFirst),
             new Rule(
                     Difference.PUSH_WITHOUT_ACKS_UNDER_LIMIT,
                     "reply/0",
@@ -467,6 +468,23 @@ final class Excuses {
                 && namesOf(it, "consumer/./ack_floor/stream_seq")
                         .map(it::at)
                         .anyMatch(floor -> floor.isLower() && floor.counter("num_ack_pending") > 0);
+    }
+
+    /**
+     * The same at an update to {@code interest}. The number of messages can agree, because of {@link Difference#INTEREST_CLEANUP}. No consumer may
+     * have fewer messages to deliver than on nats-server.
+     */
+    private static boolean hasKeptUnacknowledgedFirst(Mismatch it) {
+        return it.isLower()
+                && it.isAt("^update S .*'interest'")
+                && it.follows(PURGE)
+                && !it.at("stream/state/messages").isLower()
+                && namesOf(it, "consumer/./num_(ack_)?pending").map(it::at).noneMatch(Mismatch::isLower)
+                && namesOf(it, "consumer/./ack_floor/stream_seq")
+                        .map(it::at)
+                        .anyMatch(floor -> floor.isLower()
+                                && floor.counter("num_ack_pending") > 0
+                                && Mismatch.number(floor.actual()) + 1 == Mismatch.number(it.actual()));
     }
 
     private static Stream<String> namesOf(Mismatch it, String pattern) {

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HistoryToolsTest {
     private static List<Step> history(String... lines) {
@@ -92,6 +94,30 @@ class HistoryToolsTest {
                     .as(other)
                     .hasSize(other.contains("A") ? 1 : 0);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stream/state/first_seq, 1, 1",
+        "stream/state/first_seq, 2, 0",
+        "stream/state/messages, 0, 0",
+        "consumer/B/num_pending, 0, 0"
+    })
+    void shouldExcuseAnEarlierFirstMessageOnlyIfItIsUnacknowledgedAndNoneIsMissing(
+            String name, String actual, int excuses) {
+        List<Step> history = history("publish s.a x | Nats-Rollup: sub", "update S {'retention':'interest'}");
+        Map<String, String> reference = Map.of(
+                "stream/state/first_seq", "5",
+                "stream/state/messages", "1",
+                "consumer/A/ack_floor/stream_seq", "3",
+                "consumer/A/num_ack_pending", "1",
+                "consumer/B/num_pending", "1");
+        Map<String, String> ours = new TreeMap<>(reference);
+        ours.putAll(Map.of("stream/state/first_seq", "1", "consumer/A/ack_floor/stream_seq", "0"));
+        ours.put(name, actual);
+
+        assertThat(Excuses.ofStates(Mismatch.between(history, reference, reference, ours)))
+                .hasSize(excuses);
     }
 
     @Test

@@ -59,7 +59,8 @@ class RandomHistoriesIT {
     private static LongStream seeds(int count) {
         Long seconds = Long.getLong("histories.seconds");
         if (seconds == null) {
-            return Seeds.of(count, 1553, 7034576373987664527L, 5321260497242897457L, 605063834626765367L);
+            return Seeds.of(
+                    count, 1553, 7034576373987664527L, 5321260497242897457L, 605063834626765367L, 2134919252545522310L);
         }
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         return LongStream.generate(Seeds::fresh).takeWhile(seed -> System.nanoTime() - deadline < 0);
