@@ -8,12 +8,14 @@ import io.stanchion.gateway.core.NoResponders;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.memory.ChunkedBuffer;
+import io.stanchion.gateway.core.memory.LargeMessageMemory.Reservation;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ReplySender;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends responses and status messages. Thread-safe. */
 final class ApiResponseSender {
@@ -55,17 +57,18 @@ final class ApiResponseSender {
 
     /** Sends a header block and a payload. The charge of a large message is released when all subscribers have read it. */
     void sendMessage(ReplyAddress to, int headerBytes, ByteString content, MemoryCharge charge) {
-        withBuffer(content, charge::release, buffer -> routerOf(to).publish(to.message(headerBytes, buffer)));
+        withBuffer(content, null, charge::release, buffer -> routerOf(to).publish(to.message(headerBytes, buffer)));
     }
 
     /** Passes on the content as the buffer of a message, which is valid during that call. The memory is released as in {@link #sendMessage}. */
-    static void withBuffer(ByteString content, Runnable release, Consumer<ByteBuf> publish) {
+    static void withBuffer(
+            ByteString content, @Nullable Reservation reservation, Runnable release, Consumer<ByteBuf> publish) {
         if (content.size() <= ChunkedBuffer.SMALL_BYTES_MAX) {
             release.run();
             publish.accept(Unpooled.wrappedBuffer(content.toByteArray()));
             return;
         }
-        ChunkedBuffer chunks = new ChunkedBuffer(release);
+        ChunkedBuffer chunks = new ChunkedBuffer(reservation, release);
         for (int start = 0; start < content.size(); start += ChunkedBuffer.CHUNK_BYTES) {
             chunks.append(content.substring(start, Math.min(content.size(), start + ChunkedBuffer.CHUNK_BYTES))
                     .toByteArray());

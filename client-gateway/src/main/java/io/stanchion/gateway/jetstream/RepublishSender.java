@@ -6,6 +6,7 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.ServerSender;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.flow.ResumableJob;
+import io.stanchion.gateway.core.memory.LargeMessageMemory.Reservation;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.proto.AuthorizedRecipient;
@@ -59,7 +60,7 @@ public final class RepublishSender {
         return window.bytes() == 0;
     }
 
-    /** Whether further copies must wait until other streams have stored the earlier ones. */
+    /** Whether further copies must wait until other streams have stored the earlier ones. Any thread. */
     public boolean waitsForStreams() {
         return window.isCongested();
     }
@@ -99,10 +100,19 @@ public final class RepublishSender {
      * @param release runs when the message no longer takes memory: for a large one, when all subscribers have read it
      */
     public void publish(Copy copy, ByteString data, Runnable release) {
+        publish(copy, data, null, release);
+    }
+
+    /** The same for data in reserved memory. A slow link gets less time to read it if another account waits for that memory. */
+    public void publish(Copy copy, ByteString data, Reservation reservation) {
+        publish(copy, data, reservation, reservation::release);
+    }
+
+    private void publish(Copy copy, ByteString data, @Nullable Reservation reservation, Runnable release) {
         AuthorizedRecipient recipient = InboxPrefix.of(copy.subject) == null ? ANYONE : UNTRUSTED;
         ServerSender sender = new ServerSender(ServerSender.Kind.REPUBLISH, recipient.login(), window);
         window.onPublishing(copy.subject.length() + copy.headers.size() + data.size());
-        ApiResponseSender.withBuffer(copy.headers.concat(data), release, content -> {
+        ApiResponseSender.withBuffer(copy.headers.concat(data), reservation, release, content -> {
             try {
                 router.publish(new Message(copy.subject, null, copy.headers.size(), content, null, sender, recipient));
             } catch (RuntimeException e) {

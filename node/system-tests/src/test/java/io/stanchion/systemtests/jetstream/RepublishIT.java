@@ -133,26 +133,39 @@ class RepublishIT {
         }
     }
 
+    /** Publishes to three subjects in turn, and returns the time until each PubAck. */
+    private static List<Long> publishMostlyWithoutPauses(
+            JetStreamClient js, JetStreamInbox acks, int messages, String body) throws IOException {
+        List<Long> waitNanos = new ArrayList<>();
+        for (int i = 1; i <= messages; i++) {
+            long begin = System.nanoTime();
+            js.send("s." + i % 3, acks.subject(), body);
+            acks.next().json().has("'seq':" + i);
+            waitNanos.add(System.nanoTime() - begin);
+        }
+        assertThat(waitNanos)
+                .filteredOn(nanos -> nanos > JetStreamClient.nanos(900))
+                .hasSizeLessThan(messages / 3);
+        return waitNanos;
+    }
+
     /** The messages exceed the memory of the leader and the queue of the link. */
     @Test
     void shouldRepublishDeletedMessagesWhenAStalledLinkHasRoomAgain() throws Exception {
-        int messages = 16;
+        int messages = 80;
         withLink((js, link, copies) -> {
             js.createStream("'max_msgs_per_subject':1,'republish':{'src':'s.>','dest':'copy.>'}");
             JetStreamInbox acks = js.newInbox(); // a new subscription would wait for the link
 
             link.stall();
-            for (int i = 1; i <= messages; i++) {
-                js.send("s." + i % 3, acks.subject(), "x".repeat(7 << 20));
-                acks.next().json().has("'seq':" + i);
-            }
+            publishMostlyWithoutPauses(js, acks, messages, "x".repeat(2 << 20));
             link.heal();
 
             for (int i = 1; i <= messages; i++) {
                 JetStreamFrame copy = copies.next();
                 assertThat(copy.header("Nats-Sequence")).isEqualTo("" + i);
                 assertThat(copy.header("Nats-Last-Sequence")).isEqualTo("" + Math.max(0, i - 3));
-                assertThat(copy.body().length()).isEqualTo(7 << 20);
+                assertThat(copy.body().length()).isEqualTo(2 << 20);
             }
         });
     }
@@ -167,19 +180,10 @@ class RepublishIT {
             JetStreamInbox acks = js.newInbox();
 
             link.stall();
-            List<Long> waitNanos = new ArrayList<>();
-            for (int i = 1; i <= messages; i++) {
-                long begin = System.nanoTime();
-                js.send("s.key", acks.subject(), body);
-                acks.next().json().has("'seq':" + i);
-                waitNanos.add(System.nanoTime() - begin);
-            }
+            List<Long> waitNanos = publishMostlyWithoutPauses(js, acks, messages, body);
             link.heal();
 
             assertThat(waitNanos).anyMatch(nanos -> nanos > JetStreamClient.nanos(300));
-            assertThat(waitNanos)
-                    .filteredOn(nanos -> nanos > JetStreamClient.nanos(900))
-                    .hasSizeLessThan(messages / 3);
             for (int i = 1; i <= messages; i++) {
                 assertThat(copies.next().body().length()).isEqualTo(body.length());
             }

@@ -49,8 +49,11 @@ final class RepublishQueue {
     private long keptBytes;
     private long spooledMessages;
 
-    /** Whether the reader has waited for a node or a link since it last took all messages. */
-    private boolean hasSlowPath;
+    /** The backlog that a slow path has caused. It falls by half of each removed message, so publishers get half of the speed while the reader catches up. */
+    private long toleratedBytes;
+
+    /** When the backlog was last seen within {@link #toleratedBytes}. */
+    private long toleratedNanos;
 
     /** Of the newest message. Only the first message with a new configuration is charged for it, or has it in the spool. */
     private StreamConfig lastConfig = StreamConfig.getDefaultInstance();
@@ -139,7 +142,7 @@ final class RepublishQueue {
         List<Message> added = stored.messages();
         if (messages() == 0) {
             lastConfig = config;
-            hasSlowPath = false;
+            toleratedBytes = 0;
         }
         int count = 0;
         while (count < added.size() && spooledMessages == 0 && tryKeep(config, added.get(count), largeData, now)) {
@@ -242,19 +245,21 @@ final class RepublishQueue {
     /**
      * While the backlog is large, the time that its oldest message has waited. So the pauses grow until the backlog shrinks. If a node or a link is too
      * slow for that, it must not stop the stream. The publishers then continue until the spool has half of the space that it can get.
+     *
+     * @param isBlocked whether the reader is waiting for such a path
      */
-    synchronized long pauseNanos(long now) {
+    synchronized long pauseNanos(long now, boolean isBlocked) {
         if (messages() == 0 || !memory.isBehind(owner, bytes())) {
             return 0;
         }
         long ageNanos = now - (kept.isEmpty() ? firstSpooledNanos : kept.element().queuedNanos);
-        boolean isBuffering = hasSlowPath && ageNanos > PAUSE_NANOS_MAX && spool.hasRoom(bytes());
-        return isBuffering ? 0 : Math.min(PAUSE_NANOS_MAX, ageNanos);
-    }
-
-    /** The first message must wait for a node or a link. */
-    synchronized void onSlowPath() {
-        hasSlowPath = true;
+        if (isBlocked && ageNanos > PAUSE_NANOS_MAX && spool.hasRoom(bytes())) {
+            toleratedBytes = bytes();
+        }
+        if (bytes() <= toleratedBytes) {
+            toleratedNanos = now;
+        }
+        return Math.min(PAUSE_NANOS_MAX, toleratedBytes > 0 ? now - toleratedNanos : ageNanos);
     }
 
     synchronized long bytes() {
@@ -290,12 +295,14 @@ final class RepublishQueue {
 
     /** Removes the first entry, which is this one. */
     synchronized void remove(Entry first) {
+        long before = bytes();
         if (first instanceof Spooled spooled) {
             spool.remove(spooled.records(), (long) spooled.headBytes + spooled.dataBytes);
             spooledMessages--;
         } else {
             keptBytes -= kept.remove().bytes;
         }
+        toleratedBytes = Math.max(0, toleratedBytes - (before - bytes()) / 2);
     }
 
     /** The subscribers no longer need the memory of a message. */

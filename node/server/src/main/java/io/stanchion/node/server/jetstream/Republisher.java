@@ -79,7 +79,7 @@ final class Republisher implements AutoCloseable {
 
     /** Copies are never paused, or two streams could wait for each other. So the publishers also wait for the streams that their copies reach. */
     private long pauseNanos(StreamRepublisher stream, Set<StreamRepublisher> seen, long now) {
-        long nanos = stream.queue().pauseNanos(now);
+        long nanos = stream.pauseNanos(now);
         for (String name : stream.targets()) {
             StreamRepublisher target = named.get(name);
             if (target != null && seen.add(target)) {

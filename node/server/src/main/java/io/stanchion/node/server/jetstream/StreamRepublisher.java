@@ -54,7 +54,10 @@ final class StreamRepublisher {
     private @Nullable Reservation reservation;
 
     /** Whether the next message waits for memory, a file or object storage. */
-    private boolean isSuspended;
+    private volatile boolean isSuspended;
+
+    /** Whether the next message waits for the window of a node, a link or other streams. */
+    private volatile boolean isWindowFull;
 
     /** What the streams of a node share. */
     record Context(
@@ -80,9 +83,12 @@ final class StreamRepublisher {
                         "republishing waits for its receivers account={} stream={}",
                         owner.account(),
                         owner.user());
-        if (limit != Limit.SLOW_SUBSCRIBER && !sender.waitsForStreams()) {
-            queue.onSlowPath();
-        }
+        isWindowFull = limit == Limit.SEND_WINDOW;
+    }
+
+    /** Any thread. Large messages pass the window, so a slow link shows in the memory that they hold. */
+    long pauseNanos(long now) {
+        return queue.pauseNanos(now, isSuspended || (isWindowFull && !sender.waitsForStreams()));
     }
 
     /** Any thread. */
@@ -113,6 +119,7 @@ final class StreamRepublisher {
     }
 
     private void publishQueued() {
+        isWindowFull = false;
         try {
             while (queue.messages() > 0 && !isSuspended && job.mayContinue()) {
                 try {
@@ -231,7 +238,7 @@ final class StreamRepublisher {
             releaseReservation();
             queue.onDropped(1, "their data was deleted before it could be read");
         } else {
-            sender.publish(copy, data, Objects.requireNonNull(reservation)::release);
+            sender.publish(copy, data, Objects.requireNonNull(reservation));
             reservation = null;
         }
     }

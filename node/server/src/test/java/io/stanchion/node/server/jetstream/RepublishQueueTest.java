@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each message has 1 MB, so the memory holds 52 messages of one account. */
 class RepublishQueueTest {
+    private static final long SECOND = 1_000_000_000L;
     private static final StreamConfig FIRST =
             StreamConfig.newBuilder().setDescription("first").build();
     private static final StreamConfig UPDATED =
@@ -107,33 +108,42 @@ class RepublishQueueTest {
     @Test
     void shouldPauseThePublishersForTheAgeOfALargeBacklog() throws IOException {
         store(queue, FIRST, 1, 2);
-        assertThat(queue.pauseNanos(1_000)).isZero();
+        assertThat(queue.pauseNanos(1_000, false)).isZero();
 
         store(queue, FIRST, 3, 52);
         store(queue, FIRST, 53, 60);
-        assertThat(queue.pauseNanos(1_000)).isEqualTo(1_000 - 1);
+        assertThat(queue.pauseNanos(1_000, false)).isEqualTo(1_000 - 1);
 
         assertTakes(FIRST, 1, 54);
-        assertThat(queue.pauseNanos(1_000)).isEqualTo(1_000 - 53);
+        assertThat(queue.pauseNanos(1_000, false)).isEqualTo(1_000 - 53);
     }
 
     @Test
-    void shouldNotLetASlowPathStopThePublishersWhileTheDiskHasRoom() throws IOException {
-        long second = 1_000_000_000L;
+    void shouldNotLetASlowPathStopThePublishersWhileTheDiskHasRoom() {
         store(queue, FIRST, 1, 60);
-        assertThat(queue.pauseNanos(2 * second)).isEqualTo(second);
-
-        queue.onSlowPath();
-        assertThat(queue.pauseNanos(second / 2)).isPositive();
-        assertThat(queue.pauseNanos(2 * second)).isZero();
+        assertThat(queue.pauseNanos(SECOND / 2, true)).isPositive();
+        assertThat(queue.pauseNanos(2 * SECOND, false)).isEqualTo(SECOND);
+        assertThat(queue.pauseNanos(2 * SECOND, true)).isZero();
 
         diskBytes = 200_000_000;
-        assertThat(queue.pauseNanos(2 * second)).isEqualTo(second);
+        store(queue, FIRST, 61, 61);
+        assertThat(queue.pauseNanos(4 * SECOND, true)).isEqualTo(SECOND);
+    }
 
-        diskBytes = Long.MAX_VALUE;
-        assertTakes(FIRST, 1, 60);
-        store(queue, FIRST, 61, 70);
-        assertThat(queue.pauseNanos(2 * second)).isEqualTo(second);
+    @Test
+    void shouldGiveThePublishersHalfOfTheSpeedAfterASlowPathHasRecovered() throws IOException {
+        store(queue, FIRST, 1, 30);
+        assertThat(queue.pauseNanos(2 * SECOND, true)).isZero();
+
+        assertTakes(FIRST, 1, 10);
+        store(queue, FIRST, 31, 35);
+        assertThat(queue.pauseNanos(3 * SECOND, false)).isZero();
+        store(queue, FIRST, 36, 36);
+        assertThat(queue.pauseNanos(3 * SECOND + 1_000, false)).isEqualTo(1_000);
+
+        assertTakes(FIRST, 11, 36);
+        store(queue, FIRST, 37, 40);
+        assertThat(queue.pauseNanos(4 * SECOND, false)).isEqualTo(SECOND);
     }
 
     @Test
@@ -144,7 +154,7 @@ class RepublishQueueTest {
         store(other, FIRST, 1, 1);
 
         assertThat(memory.takenBytes()).isBetween(50_000_000L, 56L << 20);
-        assertThat(other.pauseNanos(1_000)).isZero();
+        assertThat(other.pauseNanos(1_000, false)).isZero();
         assertThat(other.peek()).isInstanceOf(Kept.class);
     }
 
