@@ -7,6 +7,8 @@ import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.ConnectionStatus;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.core.OnDemandPoll;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
@@ -44,6 +46,8 @@ public final class GatewayContext {
     /** A bcrypt comparison takes about 100 ms, and a burst of logins must leave CPUs for other work. */
     private static final int LOGIN_THREADS = 2;
 
+    private static final long MEMORY_POLL_MILLIS = 100;
+
     private static final Logger log = LoggerFactory.getLogger(GatewayContext.class);
 
     private final Accounts accounts;
@@ -72,6 +76,7 @@ public final class GatewayContext {
 
     private final Map<EventLoop, EventLoopContext> loopContexts = new ConcurrentHashMap<>();
     private volatile Predicate<String> isExempt = account -> false;
+    private volatile Runnable memoryGuard = () -> {};
     private volatile ClientMemoryQuota allowance;
     private volatile @Nullable MqttService mqtt;
     private volatile MqttOptions mqttOptions = MqttOptions.DEFAULTS;
@@ -200,16 +205,22 @@ public final class GatewayContext {
         }
     }
 
-    /** See {@link BufferMemoryEvictor}. */
-    public void guardMemory() {
+    /** Runs the {@link BufferMemoryEvictor} while any socket is open. Call this before the first one opens. */
+    public void guardMemory(Timers timers) {
+        memoryGuard = new OnDemandPoll(timers, MEMORY_POLL_MILLIS, this::evictForMemory)::request;
+    }
+
+    private boolean evictForMemory() {
         BufferMemoryEvictor.ofNetworkBuffers(sockets).run();
         BufferMemoryEvictor.ofQueuedDeliveries(sockets, loopContexts.values(), accounts.memoryPlan())
                 .run();
+        return !sockets.isEmpty();
     }
 
     /** Puts a socket under the {@link BufferMemoryEvictor}, until {@link #onSocketClosed}. */
     public void onSocketOpened(EvictableSocket socket) {
         sockets.add(socket);
+        memoryGuard.run();
     }
 
     Collection<EvictableSocket> sockets() {

@@ -17,6 +17,7 @@ import io.stanchion.gateway.connection.ReconnectCoordinator;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.connection.status.ConnectionListener;
 import io.stanchion.gateway.connection.status.GatewayMetrics;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.account.AccountLimitsAndImports;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.net.ReservedPort.Purpose;
@@ -56,7 +57,6 @@ import org.slf4j.LoggerFactory;
 public final class NatsServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NatsServer.class);
     private static final int SERVER_KEY_PREFIX = 0x68;
-    private static final long MEMORY_POLL_MILLIS = 100;
 
     private final EventLoops loops;
     private final GatewayContext state;
@@ -153,11 +153,9 @@ public final class NatsServer implements AutoCloseable {
         NatsServer server = new NatsServer(loops, state, plain, web, forMqtt);
         server.mqtt.configure(config, mqttTls);
         server.configureAccess(config, tls, webTls);
-        var unused = loops.next()
-                .scheduleWithFixedDelay(
-                        state::guardMemory, MEMORY_POLL_MILLIS, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-        unused = loops.next().scheduleWithFixedDelay(state.accounts()::removeExpiredReplyPaths, 1, 1, TimeUnit.SECONDS);
-        unused = loops.next().scheduleWithFixedDelay(state.accounts()::retryImports, 1, 1, TimeUnit.SECONDS);
+        state.guardMemory(Timers.of(loops.next()));
+        var unused = loops.next().scheduleWithFixedDelay(accounts::removeExpiredReplyPaths, 1, 1, TimeUnit.SECONDS);
+        unused = loops.next().scheduleWithFixedDelay(accounts::retryImports, 1, 1, TimeUnit.SECONDS);
         return server;
     }
 
