@@ -269,6 +269,7 @@ public final class ClusterPeers
     }
 
     /** The {@link #process} of a peer; 0 while the peer is not connected. */
+    @Override
     public long processOf(String nodeId) {
         return mesh.processOf(nodeId);
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this node has lost data, with the help of the other nodes. A disk that has lost the end of the Raft log, or an old copy of
- * the data directory, looks complete in itself. So this node reports its term and its committed index to the other nodes once a second, and
+ * the data directory, looks complete in itself. So this node reports its term and its committed index to the other nodes within a second of each change, and
  * asks them for these values at its next start.
  *
  * <p>Term and committed index only grow. If another node remembers higher values than this node has, this node's disk has lost data. Each
@@ -48,6 +48,9 @@ final class DataLossDetector {
     private static final long ANSWER_MILLIS = 1_500;
     private static final long ASK_AGAIN_MILLIS = 200;
 
+    /** An unchanged report is repeated, because {@link PeerWatermarks} trusts the state of a disk for ten seconds only. */
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     /** Five seconds. A leader without a majority, whose member list may be outdated, steps down sooner. */
     static final int ROUNDS_LEFT_OUT = 25;
 
@@ -57,6 +60,9 @@ final class DataLossDetector {
     private final BooleanSupplier stopped;
     private final Duration timeout;
     private final Set<String> asked = new TreeSet<>();
+
+    /** The last report that each node has confirmed, by node ID. */
+    private final Map<String, Report> reported = new TreeMap<>();
 
     /** The calls in flight, by node ID. A slow answer counts in a later round. */
     private final Map<String, CompletableFuture<Optional<PeerStateReply>>> calls = new TreeMap<>();
@@ -82,6 +88,17 @@ final class DataLossDetector {
     /** What the log of this node held at its start; null if there was no log to compare. */
     private RaftLogStartupCheck.@Nullable LogRange atStart;
 
+    /** @param process of the receiver, which keeps reports in memory only; 0 if it was unknown */
+    private record Report(Watermark watermark, long process, long nanos) {
+        boolean repeats(@Nullable Report last) {
+            return last != null
+                    && process != 0
+                    && process == last.process
+                    && watermark.equals(last.watermark)
+                    && nanos - last.nanos < REPEAT_NANOS;
+        }
+    }
+
     /**
      * @param stopped whether to give up waiting
      * @param timeout how long a log in doubt waits for the other voters, once a majority has answered
@@ -100,11 +117,12 @@ final class DataLossDetector {
     }
 
     /**
-     * Reports to one other node. Before the first report it asks that node what it remembers. Blocks.
+     * Reports to one other node, unless that node has these values already. Before the first report it asks that node what it remembers. Blocks.
      *
      * @throws CorruptDataException if the other node remembers more than this node had at its start
      */
-    void reportWatermark(String other, long term, long committed, boolean diskIsShort) throws CorruptDataException {
+    void reportWatermark(String other, long term, long committed, boolean diskIsShort, long nowNanos)
+            throws CorruptDataException {
         Watermark own = Watermark.newBuilder()
                 .setIncarnation(data.incarnation())
                 .setLogSince(data.logSince())
@@ -112,6 +130,11 @@ final class DataLossDetector {
                 .setIndex(committed)
                 .setDiskLow(diskIsShort)
                 .build();
+        Report report = new Report(own, peers.processOf(other), nowNanos);
+        if (report.repeats(reported.get(other))) {
+            return;
+        }
+        reported.remove(other); // a call that fails may have arrived
         try {
             RaftLogStartupCheck.LogRange logRange = atStart;
             if (logRange != null && !asked.contains(other)) {
@@ -123,6 +146,7 @@ final class DataLossDetector {
                 asked.add(other);
             }
             peers.exchangeWatermark(other, data.directoryId(), own);
+            reported.put(other, report);
         } catch (CorruptDataException e) {
             throw e;
         } catch (IOException e) {

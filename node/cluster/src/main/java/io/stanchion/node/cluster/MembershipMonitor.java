@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges reports with the other members once a second, while this node runs. Owned by the thread that calls {@link #monitor}.
+ * Checks once a second, while this node runs, whether the other members lack a report. Owned by the thread that calls {@link #monitor}.
  *
  * <p>It serves three purposes. Every node learns of every other node, so that a node that loses its log later finds a peer that remembers
  * it. Every node reports its term and committed index. And this node notices that it was removed, or that the others have its old address:
@@ -127,7 +127,7 @@ final class MembershipMonitor {
 
     private void reportWatermark(String other, long term, long committed, GroupRole role, Events events) {
         try {
-            rollbackDetector.reportWatermark(other, term, committed, role.isDiskShort());
+            rollbackDetector.reportWatermark(other, term, committed, role.isDiskShort(), System.nanoTime());
         } catch (CorruptDataException e) {
             events.onQuarantineRequired(String.valueOf(e.getMessage()));
         }

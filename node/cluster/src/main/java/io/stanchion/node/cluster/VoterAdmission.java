@@ -72,6 +72,11 @@ public final class VoterAdmission {
             return PeerStateReply.getDefaultInstance();
         }
 
+        /** A number that changes with each start of another node; 0 if it is unknown. */
+        default long processOf(String nodeId) {
+            return 0;
+        }
+
         /** Asks the leader to remove this node from the voters. */
         void removeVoter(String leader) throws IOException;
 
@@ -546,6 +551,11 @@ public final class VoterAdmission {
                 throw new IOException("node " + nodeId + " belongs to another cluster");
             }
             return reply;
+        }
+
+        @Override
+        public long processOf(String nodeId) {
+            return peers.processOf(nodeId);
         }
 
         @Override

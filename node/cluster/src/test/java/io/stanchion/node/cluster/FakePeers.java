@@ -63,6 +63,9 @@ public final class FakePeers implements VoterAdmission.Peers {
 
         /** So many questions before this one comes up. */
         public int upAfter;
+
+        /** 0 while the mesh does not connect it. */
+        long process;
     }
 
     /** Where they are looked for. */
@@ -130,6 +133,11 @@ public final class FakePeers implements VoterAdmission.Peers {
         return group(node)
                 .setWatermark(Watermark.newBuilder().setIncarnation(before).setTerm(node.heardOfTerm))
                 .build();
+    }
+
+    @Override
+    public long processOf(String nodeId) {
+        return node(nodeId).process;
     }
 
     @Override
