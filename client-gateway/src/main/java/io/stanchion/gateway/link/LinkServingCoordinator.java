@@ -39,6 +39,7 @@ public final class LinkServingCoordinator {
     private final HubLoginRegistry hubLogins;
     private volatile ToLongFunction<String> epochs = name -> 0;
     private volatile BooleanSupplier mayBeReplaced = () -> false;
+    private volatile Runnable onReachGrown = () -> {};
 
     /**
      * @param timers must run all tasks on one thread
@@ -75,6 +76,7 @@ public final class LinkServingCoordinator {
         links.add(served);
         if (group.hasServingNode() || (kind == HopKind.SUPER_CLUSTER && link.isDialled())) {
             outbound.add(served);
+            onReachGrown.run();
         }
         startPolling();
         return served;
@@ -130,6 +132,11 @@ public final class LinkServingCoordinator {
     /** @param condition whether the assignments of this node may be outdated; called on any thread */
     public void distrustAssignmentsIf(BooleanSupplier condition) {
         mayBeReplaced = condition;
+    }
+
+    /** @param listener runs when {@link #reach} has gained a link, on the thread of that link. It must not block */
+    public void onReachGrown(Runnable listener) {
+        onReachGrown = listener;
     }
 
     /**

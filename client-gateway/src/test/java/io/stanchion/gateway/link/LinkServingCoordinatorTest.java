@@ -232,6 +232,17 @@ class LinkServingCoordinatorTest {
     }
 
     @Test
+    void shouldReportANewLinkToAHubWhenItIsInTheReach() throws Exception {
+        Queue<Integer> groups = new ConcurrentLinkedQueue<>();
+        serving.onReachGrown(() -> groups.add(serving.reach().size()));
+
+        connect(HopKind.LEAF, "edge", Login.ANONYMOUS);
+        connectHub();
+
+        assertThat(groups).containsExactly(1);
+    }
+
+    @Test
     void shouldPreferANodeWithOneLinkOfAHubThatDials() throws Exception {
         connectHub();
         int withOne = serving.reach().get(HUB);

@@ -260,6 +260,7 @@ public final class MachineState {
     public void configure(ReplicatedSettings settings, EffectCollector out) {
         header.configure(settings);
         header.changed();
+        streams().addEvent(new ReplicaEvent.Configured());
         for (Channel channel : channels.all()) {
             channel.limit(limitsOf(channel.name()));
             inactivityTimers.arm(channel, out);

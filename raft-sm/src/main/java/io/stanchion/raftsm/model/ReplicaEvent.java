@@ -12,6 +12,9 @@ public sealed interface ReplicaEvent {
     /** The machine was read from its database. */
     record Opened() implements ReplicaEvent {}
 
+    /** A leader has replicated its settings. They may equal the former ones. */
+    record Configured() implements ReplicaEvent {}
+
     /**
      * A stream was created, updated or deleted.
      *

@@ -222,7 +222,9 @@ class StreamTest {
         assertThat(errorOf(update(config().setSealed(true)))).isEmpty();
         assertThat(errorOf(publish(1, i -> "s.a"))).isEqualTo("STREAM_SEALED");
         assertThat(errorOf(update(config()))).isEqualTo("CANNOT_UNSEAL");
-        assertThat(state.streams().drainEvents()).hasSize(3);
+        assertThat(state.streams().drainEvents())
+                .filteredOn(ReplicaEvent.StreamChanged.class::isInstance)
+                .hasSize(3);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.stanchion.node.calls;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stanchion.gateway.core.EventLoopIteration;
+import io.stanchion.gateway.core.OnDemandPoll;
 import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.gateway.service.LeaderRpcClient;
 import io.stanchion.limit.Limit;
@@ -46,6 +47,9 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
 
     private static final long POLL_MILLIS = 50;
 
+    /** While only pulls wait at the leader. They end if the connection to it changes; a new leader is reported by {@link #retry}. */
+    private static final long PULLS_POLL_MILLIS = 250;
+
     /** For asking the callers in one round. A client can make the lookup of its reply subject slow. */
     private static final long CHECK_NANOS_MAX = 5_000_000;
 
@@ -59,6 +63,8 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     private final Consumer<LeaderFrame> ownServer;
     private final long bytesMax;
     private final Runnable flush = this::flush;
+    private final OnDemandPoll poll;
+    private final OnDemandPoll pullsPoll;
 
     // Guarded by this.
     private final Deque<PendingCall> unsent = new ArrayDeque<>();
@@ -78,7 +84,6 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
     /** Only one thread sends, so that the frames stay in order. */
     private boolean isFlushing;
 
-    private boolean isPolling;
     private boolean isClosed;
 
     private record Outgoing(String nodeId, LeaderFrame frame) {}
@@ -91,6 +96,8 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
         this.bytesMax = bytesMax;
         this.nextNumber = firstNumber;
         this.keptAliveNanos = context.nanos();
+        this.poll = new OnDemandPoll(context.timers(), POLL_MILLIS, this::poll);
+        this.pullsPoll = new OnDemandPoll(context.timers(), PULLS_POLL_MILLIS, this::pollPulls);
     }
 
     @Override
@@ -132,10 +139,7 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
 
     private void add(PendingCall call) {
         unsent.add(call);
-        if (!isPolling) {
-            isPolling = true;
-            context.timers().schedule(POLL_MILLIS, this::poll);
-        }
+        poll.request();
     }
 
     /** Returns the task that reports the reply, to be run without the lock. */
@@ -290,7 +294,10 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
             return null;
         }
         switch (reply.getContentCase()) {
-            case NOT_LEADER -> refused.add(call);
+            case NOT_LEADER -> {
+                refused.add(call);
+                poll.request();
+            }
             case PART -> call.addPart(reply.getPart());
             case LAST_PART -> {
                 return finish(call, parse(call.addPart(reply.getLastPart())));
@@ -354,9 +361,11 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
         }
     }
 
-    private void poll() {
+    /** Returns whether a call may still expire, or need a retry or a keep-alive. */
+    private boolean poll() {
         keepAlive();
         List<Runnable> finished = new ArrayList<>(0);
+        boolean hasWork;
         synchronized (this) {
             long now = context.nanos();
             expire(refused, call -> call.isOverdue(now, false), finished);
@@ -366,13 +375,24 @@ public final class LeaderCallForwarder implements LeaderRpcClient {
             if (!refused.isEmpty()) {
                 locator.presumeNextPeer();
             }
-            isPolling = !queues().allMatch(Collection::isEmpty);
-            if (isPolling) {
-                context.timers().schedule(POLL_MILLIS, this::poll);
+            hasWork = !refused.isEmpty()
+                    || !held.isEmpty()
+                    || !unsent.isEmpty()
+                    || !sent.values().stream().allMatch(PendingCall::isPull);
+            if (!hasWork && !sent.isEmpty()) {
+                pullsPoll.request();
             }
         }
         finished.forEach(Runnable::run);
         retry();
+        return hasWork;
+    }
+
+    private boolean pollPulls() {
+        flush();
+        synchronized (this) {
+            return !sent.isEmpty();
+        }
     }
 
     private void expire(Collection<PendingCall> calls, Predicate<PendingCall> isOver, List<Runnable> finished) {

@@ -1,8 +1,8 @@
 package io.stanchion.node.calls;
 
+import io.stanchion.gateway.core.OnDemandPoll;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The confirmed queries that the leader has not answered yet. The work on a query stops when the query is no longer here. Thread-safe. */
 final class OpenQueries {
@@ -11,21 +11,22 @@ final class OpenQueries {
     /** A query ends after this many sweeps without a keep-alive. Unlike a time, this number does not grow in a pause of the process. */
     private static final int SILENT_SWEEPS_MAX = 5;
 
-    private final LeaderCallContext context;
     private final Map<Key, Integer> silentSweeps = new ConcurrentHashMap<>();
-    private final AtomicBoolean isSweeping = new AtomicBoolean();
+    private final OnDemandPoll sweeps;
 
     record Key(String gateway, long number) {}
 
     OpenQueries(LeaderCallContext context) {
-        this.context = context;
+        this.sweeps = new OnDemandPoll(context.timers(), SWEEP_MILLIS, this::sweep);
     }
 
     /** @param begin starts the work, and may finish it */
     void add(Key query, Runnable begin) {
         silentSweeps.put(query, 0);
         begin.run();
-        scheduleSweep();
+        if (!silentSweeps.isEmpty()) {
+            sweeps.request();
+        }
     }
 
     boolean contains(Key query) {
@@ -45,16 +46,9 @@ final class OpenQueries {
         silentSweeps.clear();
     }
 
-    private void scheduleSweep() {
-        if (!silentSweeps.isEmpty() && isSweeping.compareAndSet(false, true)) {
-            context.timers().schedule(SWEEP_MILLIS, this::sweep);
-        }
-    }
-
-    private void sweep() {
-        silentSweeps.replaceAll((query, sweeps) -> sweeps + 1);
-        silentSweeps.values().removeIf(sweeps -> sweeps >= SILENT_SWEEPS_MAX);
-        isSweeping.set(false);
-        scheduleSweep();
+    private boolean sweep() {
+        silentSweeps.replaceAll((query, count) -> count + 1);
+        silentSweeps.values().removeIf(count -> count >= SILENT_SWEEPS_MAX);
+        return !silentSweeps.isEmpty();
     }
 }

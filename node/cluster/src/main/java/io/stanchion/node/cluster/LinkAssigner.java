@@ -1,5 +1,7 @@
 package io.stanchion.node.cluster;
 
+import io.stanchion.gateway.core.OnDemandPoll;
+import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.link.LinkServingCoordinator;
 import io.stanchion.gateway.link.NodeMetadata;
 import io.stanchion.gateway.service.ReplicatedLog;
@@ -33,6 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class LinkAssigner {
     private static final Logger log = LoggerFactory.getLogger(LinkAssigner.class);
     private static final long POLL_MILLIS = 25;
+
+    /** Without links. A node then knows, when it gets its first link, whether it has been without a leader for long. */
+    private static final long LEADER_POLL_MILLIS = 1_000;
+
     private static final long HAND_OVER_MILLIS_MAX = 2_000;
 
     /** A node that has had no leader for this long is probably cut off, and replaced. An election takes less. */
@@ -80,7 +86,12 @@ public final class LinkAssigner {
     /** Any thread. A node without links takes part, too: it may become the leader of nodes that have some. */
     public void start(ScheduledExecutorService timers) {
         serving.distrustAssignmentsIf(() -> System.nanoTime() - leaderSeenNanos > LEADERLESS_NANOS_MAX);
-        FailureLoggingTask.schedule(timers, "assigning the links", this::poll, 0, POLL_MILLIS);
+        FailureLoggingTask.schedule(timers, "watching the leader", this::noteLeader, 0, LEADER_POLL_MILLIS);
+        OnDemandPoll poll =
+                FailureLoggingTask.onDemand(Timers.of(timers), "assigning the links", this::poll, POLL_MILLIS);
+        serving.onReachGrown(poll::request);
+        var unused = facts.listen(NodeMetadata.Topic.LINK_REACH, poll::request);
+        poll.request();
     }
 
     /** Any thread. Blocks until other nodes serve the links of this stopping node, as far as they have these links; two seconds at most. */
@@ -98,13 +109,19 @@ public final class LinkAssigner {
                         .noneMatch(reach -> own.containsKey(reach.group().name()));
     }
 
-    private void poll() {
+    private void noteLeader() {
         if (raft.canStore()) {
             leaderSeenNanos = System.nanoTime();
         }
+    }
+
+    /** Returns false if no node has links, and none are assigned to this one. */
+    private boolean poll() {
+        noteLeader();
         report();
         List<OpenLinkCount> reaches = parse(facts.ofAll(NodeMetadata.Topic.LINK_REACH));
-        if (!reaches.isEmpty() || !epochs.isEmpty()) {
+        boolean hasLinks = !reaches.isEmpty() || !epochs.isEmpty();
+        if (hasLinks) {
             follow();
         }
         boolean decides = !reaches.isEmpty() && raft.isLeaderReady();
@@ -112,6 +129,7 @@ public final class LinkAssigner {
         if (isStopping && isHandedOver()) {
             handedOver.countDown();
         }
+        return hasLinks;
     }
 
     private void report() {

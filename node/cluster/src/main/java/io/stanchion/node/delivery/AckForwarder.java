@@ -1,12 +1,14 @@
 package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.MessageBus;
+import io.stanchion.gateway.core.OnDemandPoll;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.PrefetchedDeliveries;
 import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallForwarder;
+import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.node.peer.MeshFrameSender;
 import io.stanchion.proto.jetstream.StanAcks;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryGateways {
     private static final int SOON_MILLIS = 5;
+    private static final long POLL_MILLIS = 250;
 
     private final String nodeId;
     private final LeaderCallForwarder calls;
@@ -37,6 +40,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
     private final PrefetchBuffers prefetchBuffers;
     private final ForwardedDeliveries forwarded;
     private final Timers timers;
+    private final OnDemandPoll poll;
 
     /**
      * @param leadership this node's own, for the time when it leads
@@ -59,8 +63,14 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
         this.clients = clients;
         this.timers = endpoint.context().timers();
         this.prefetchBuffers = new PrefetchBuffers(clients, forwarded, System::nanoTime);
+        this.poll = FailureLoggingTask.onDemand(timers, "sending delayed acks", this::poll, POLL_MILLIS);
         this.uncommitted =
-                new UncommittedAcks(this, prefetchBuffers, endpoint.context().limitCounters());
+                new UncommittedAcks(this, prefetchBuffers, endpoint.context().limitCounters(), poll::request);
+    }
+
+    private boolean poll() {
+        boolean hasBuffers = prefetchBuffers.expireIdle();
+        return uncommitted.poll() || hasBuffers;
     }
 
     /** Receives the acks of this node's clients. */
@@ -122,6 +132,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
 
     private void take(PrefetchFrame frame) {
         PrefetchBuffers.Delivered last = prefetchBuffers.onFrame(frame);
+        poll.request();
         if (last != null) {
             uncommitted.reportDelivered(frame.getAckInbox(), last);
         }

@@ -196,8 +196,8 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
         all.values().removeIf(entry -> entry.term < term);
     }
 
-    /** Clears, and later drops, buffers that the leader no longer uses. To be called periodically. */
-    void expireIdle() {
+    /** Clears, and later drops, buffers that the leader no longer uses. To be called periodically, until it returns false: no buffer is left. */
+    boolean expireIdle() {
         long now = nanoTime.getAsLong();
         for (String key : all.keySet()) {
             all.computeIfPresent(key, (same, entry) -> now - entry.heardNanos > RETENTION_NANOS ? null : entry);
@@ -212,5 +212,6 @@ final class PrefetchBuffers implements PrefetchedDeliveries {
                 entry.lock.unlock();
             }
         }
+        return !all.isEmpty();
     }
 }

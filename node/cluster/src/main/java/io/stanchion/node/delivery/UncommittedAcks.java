@@ -51,6 +51,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private final PrefetchBuffers prefetchBuffers;
     private final Lock lock = new ReentrantLock();
     private final Runnable flushNow = this::flushNow;
+    private final Runnable requestPoll;
 
     // Guarded by the lock
     private Map<String, AckRanges> open = new HashMap<>();
@@ -81,7 +82,10 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         void flush();
     }
 
-    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers, LimitCounters limitCounters) {
+    /** @param requestPoll makes {@link #poll} run within a fraction of a second, and until it returns false */
+    UncommittedAcks(
+            LeaderPath path, PrefetchBuffers prefetchBuffers, LimitCounters limitCounters, Runnable requestPoll) {
+        this.requestPoll = requestPoll;
         this.path = path;
         this.limitCounters = limitCounters;
         this.prefetchBuffers = prefetchBuffers;
@@ -138,6 +142,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         } finally {
             lock.unlock();
         }
+        requestPoll.run();
         if (isAwaited) {
             // Clients send many acks together. A call for each of the first few would cost more than all the acks.
             if (!EventLoopIteration.runOnceAtEnd(flushNow)) {
@@ -172,6 +177,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         } finally {
             lock.unlock();
         }
+        requestPoll.run();
         flushNow();
     }
 
@@ -302,9 +308,8 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         }
     }
 
-    /** Sends the acks that have waited for a leader or for memory. To be called several times a second. */
-    public void poll() {
-        prefetchBuffers.expireIdle();
+    /** Sends the acks that have waited for a leader or for memory. Returns whether there were any. */
+    boolean poll() {
         boolean isAnyOpen;
         lock.lock();
         try {
@@ -317,5 +322,6 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         if (isAnyOpen) {
             startFlush();
         }
+        return isAnyOpen;
     }
 }

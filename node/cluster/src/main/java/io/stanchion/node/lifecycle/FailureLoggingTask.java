@@ -1,7 +1,11 @@
 package io.stanchion.node.lifecycle;
 
+import io.stanchion.gateway.core.OnDemandPoll;
+import io.stanchion.gateway.core.Timers;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +30,17 @@ public final class FailureLoggingTask implements Runnable {
             ScheduledExecutorService timer, String name, Runnable task, long delayMillis, long periodMillis) {
         var unused = timer.scheduleWithFixedDelay(
                 new FailureLoggingTask(name, task), delayMillis, periodMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** The task of an {@link OnDemandPoll}, with the same logging. It runs again after a failure. */
+    public static OnDemandPoll onDemand(Timers timers, String name, BooleanSupplier task, long periodMillis) {
+        AtomicBoolean hasWork = new AtomicBoolean();
+        FailureLoggingTask logged = new FailureLoggingTask(name, () -> hasWork.set(task.getAsBoolean()));
+        return new OnDemandPoll(timers, periodMillis, () -> {
+            hasWork.set(true);
+            logged.run();
+            return hasWork.get();
+        });
     }
 
     /** Runs a task at once, and then every day. */

@@ -68,6 +68,7 @@ class CallsTest {
     private final Node b = new Node("b");
     private final Node c = new Node("c");
     private volatile long nowMillis;
+    private int scheduledTimers;
 
     private record Slow(BooleanSupplier isAwaited, Runnable answer) {}
 
@@ -111,6 +112,7 @@ class CallsTest {
             this.id = id;
             this.content = QueryReply.newBuilder().addNames(id).build();
             Timers manual = (millis, task) -> {
+                scheduledTimers++;
                 timers.add(new Due(nowMillis + millis, task));
                 return () -> {};
             };
@@ -386,8 +388,39 @@ class CallsTest {
         assertThat(replies).isEmpty();
 
         b.connection = new MeshConnection(new NextHop.Path() {}, new Object());
-        pass(100);
+        pass(250);
         assertThat(answeredBy()).containsExactly("LEADER_CHANGED");
+    }
+
+    @Test
+    void shouldPollSlowlyWhileOnlyAPullWaitsAndNotAtAllWithoutCalls() {
+        b.call(PULL);
+        pass(60_000);
+        int before = scheduledTimers;
+        pass(10_000);
+        assertThat(scheduledTimers - before).isEqualTo(40);
+
+        electB();
+        b.forwarder.retry();
+        assertThat(answeredBy()).containsExactly("LEADER_CHANGED");
+        pass(10_000);
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void shouldSendAPullAgainIfTheLeaderRefusesItLate() {
+        a.server.onNotLeader();
+        b.forwarder.call(PULL, replies::add);
+        List<Runnable> delayed = List.copyOf(inTransit);
+        inTransit.clear();
+        pass(1_000);
+        delayed.forEach(Runnable::run);
+        pass(1);
+
+        a.server.onLeaderReady(1);
+        pass(100);
+
+        assertThat(a.received).containsExactly(PULL.getConsumer());
     }
 
     @Test

@@ -19,7 +19,7 @@ public final class SimulatedAcks {
     public SimulatedAcks(Router router, UncommittedAcks.LeaderPath path, LongSupplier nanoTime) {
         this.router = router;
         this.prefetchBuffers = new PrefetchBuffers(account -> router, new ForwardedDeliveries("a", () -> 0), nanoTime);
-        this.book = new UncommittedAcks(path, prefetchBuffers, new LimitCounters());
+        this.book = new UncommittedAcks(path, prefetchBuffers, new LimitCounters(), () -> {});
     }
 
     public UncommittedAcks book() {

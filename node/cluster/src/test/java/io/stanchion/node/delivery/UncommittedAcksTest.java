@@ -28,6 +28,7 @@ class UncommittedAcksTest {
     private final List<StanAcks> queued = new ArrayList<>();
     private final List<Runnable> commits = new ArrayList<>();
     private boolean isLeaderKnown = true;
+    private int pollRequests;
     private final Router router = new Router();
     private final PrefetchBuffers prefetchBuffers =
             new PrefetchBuffers(account -> router, new ForwardedDeliveries("a", () -> 0), () -> 0);
@@ -57,7 +58,8 @@ class UncommittedAcksTest {
                 }
             },
             prefetchBuffers,
-            limitCounters);
+            limitCounters,
+            () -> pollRequests++);
 
     private void runTasks() {
         List<Runnable> due = List.copyOf(tasks);
@@ -258,6 +260,24 @@ class UncommittedAcksTest {
         commits.get(0).run();
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(2L, 0L);
         assertThat(book.uncommitted("other").getRangesList()).isEmpty();
+    }
+
+    @Test
+    void shouldAskForPollsOnlyWhileAcksAreInNoCall() {
+        assertThat(book.poll()).isFalse();
+
+        isLeaderKnown = false;
+        book.ack(INBOX, 1, "");
+        assertThat(pollRequests).isOne();
+        assertThat(book.poll()).isTrue();
+
+        isLeaderKnown = true;
+        book.poll();
+        runTasks();
+        assertThat(book.poll()).isFalse();
+
+        book.reportDelivered(INBOX, new PrefetchBuffers.Delivered(7, 1, true, true));
+        assertThat(pollRequests).isEqualTo(2);
     }
 
     @Test

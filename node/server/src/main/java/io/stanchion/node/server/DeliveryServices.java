@@ -15,7 +15,6 @@ import io.stanchion.node.delivery.LeaderContext;
 import io.stanchion.node.delivery.LeaderSettings;
 import io.stanchion.node.delivery.LeaderTermLifecycle;
 import io.stanchion.node.delivery.UncommittedAcks;
-import io.stanchion.node.lifecycle.FailureLoggingTask;
 import io.stanchion.node.raft.QuorumCounter;
 import io.stanchion.proto.QualifiedName;
 import io.stanchion.proto.jetstream.StanAcks;
@@ -25,7 +24,6 @@ import io.stanchion.proto.jetstream.StanAcks;
  * acks to the leader. Each calls the other, so they are built together. Thread-safe.
  */
 final class DeliveryServices {
-    private static final long ACKS_POLL_MILLIS = 250;
 
     private final NodeContext node;
     private final ReplicaSubscriptionNames names;
@@ -91,8 +89,6 @@ final class DeliveryServices {
 
     void start() {
         node.closeStack().add("last acks", acks());
-        FailureLoggingTask.schedule(
-                node.scheduler(), "sending delayed acks", acks()::poll, ACKS_POLL_MILLIS, ACKS_POLL_MILLIS);
     }
 
     /** Applies new leader settings. Every node needs the dead-letter rules, because permissions depend on them. Any thread. */

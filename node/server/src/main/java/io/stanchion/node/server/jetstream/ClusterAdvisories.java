@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Finds the events of the Raft group and of this node's disk for which JetStream has advisories. Owned by the timer thread. */
 final class ClusterAdvisories {
-    static final long POLL_MILLIS = 250;
+    static final long POLL_MILLIS = 1_000;
 
     /** Ten seconds, as in nats-server. An ordinary election is no loss of the quorum. */
     private static final long QUORUM_LOST_POLLS = 10_000 / POLL_MILLIS;
@@ -38,10 +38,22 @@ final class ClusterAdvisories {
         this.system = system;
     }
 
+    private boolean isServing() {
+        return catalog.isServing()
+                && raft.isStarted()
+                && !parts.machine().view().settings().equals(ReplicatedSettings.NONE);
+    }
+
+    /** Announces an election, or a removed member, before the next poll. */
+    void announceChanges() {
+        if (isServing()) {
+            followMembers();
+            followLeader();
+        }
+    }
+
     void poll() {
-        if (!catalog.isServing()
-                || !raft.isStarted()
-                || parts.machine().view().settings().equals(ReplicatedSettings.NONE)) {
+        if (!isServing()) {
             return;
         }
         system.reportRefusals();
@@ -51,9 +63,8 @@ final class ClusterAdvisories {
         }
         wasDiskShort = isDiskShort;
         followMembers();
-        if (group.nodeCount() > 1) {
-            followLeader();
-        }
+        followLeader();
+        followQuorum();
     }
 
     private void followMembers() {
@@ -73,12 +84,15 @@ final class ClusterAdvisories {
 
     private void followLeader() {
         long term = raft.term();
-        if (term != announcedTerm && raft.isLeaderReady()) {
+        if (term != announcedTerm && raft.isLeaderReady() && group.nodeCount() > 1) {
             announcedTerm = term;
             system.onLeaderElected(group.describe());
             publishForAll(Advisory.Kind.STREAM_LEADER_ELECTED, Advisory.Kind.CONSUMER_LEADER_ELECTED);
         }
-        pollsWithoutQuorum = raft.canStore() ? 0 : pollsWithoutQuorum + 1;
+    }
+
+    private void followQuorum() {
+        pollsWithoutQuorum = raft.canStore() || group.nodeCount() <= 1 ? 0 : pollsWithoutQuorum + 1;
         if (pollsWithoutQuorum == QUORUM_LOST_POLLS) {
             pollsWithoutQuorum = 0;
             publishForAll(Advisory.Kind.STREAM_QUORUM_LOST, Advisory.Kind.CONSUMER_QUORUM_LOST);

@@ -1,5 +1,6 @@
 package io.stanchion.node.server.jetstream;
 
+import io.stanchion.gateway.core.OnDemandPoll;
 import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.jetstream.JetStreamContext;
 import io.stanchion.gateway.jetstream.JetStreamResources;
@@ -36,7 +37,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class JetStreamNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JetStreamNode.class);
-    private static final long POLL_MILLIS = 50;
+
+    /** The changes within this time are followed together, such as the JWTs of many accounts. */
+    private static final long CHANGE_DELAY_MILLIS = 20;
+
     private static final long MQTT_POLL_MILLIS = 2_000;
     private static final long FETCH_RETRY_MILLIS = 5_000;
 
@@ -55,6 +59,12 @@ public final class JetStreamNode implements AutoCloseable {
     /** Also without a port for MQTT: as the leader, this node releases the sessions of dead nodes. */
     private final MqttService mqtt;
 
+    private final ClusterAdvisories advisories;
+
+    /** Requested when the settings of this node or of the log have changed, and when this node was elected. */
+    private final OnDemandPoll changes;
+
+    private volatile boolean isStarted;
     private final OwnTerm ownTerm = new OwnTerm(System::nanoTime);
     private final AtomicBoolean isProposalOutdated = new AtomicBoolean(true);
 
@@ -69,6 +79,11 @@ public final class JetStreamNode implements AutoCloseable {
     /** Builds all components without starting them. */
     public JetStreamNode(NodeConfig config, JetStreamParts parts) {
         this.parts = parts;
+        this.changes = FailureLoggingTask.onDemand(
+                parts.calls().context().timers(),
+                "following the settings of JetStream",
+                this::followChanges,
+                CHANGE_DELAY_MILLIS);
         this.resources =
                 new JetStreamResources(config.memory(), config.jetStream().batchLimits());
         this.configured = new ConfiguredJetStream(config.jetStream(), this::onJwtChanged);
@@ -80,6 +95,7 @@ public final class JetStreamNode implements AutoCloseable {
         this.catalog = new StreamCatalog(configured::isEnabledIn, this::newService);
         this.group = new RaftGroupInfo(
                 config.cluster().isStandalone() ? "" : config.gateway().clusterName(), parts);
+        this.advisories = new ClusterAdvisories(parts, group, catalog, systemAdvisories);
         this.copier = new StreamCopier(parts, configured.domain(), config.memory());
         this.republisher = new Republisher(parts, catalog, config.memory());
         this.queries = new LeaderQueryHandler(parts, catalog, group, configured, copier);
@@ -147,6 +163,7 @@ public final class JetStreamNode implements AutoCloseable {
     private void onJwtChanged(String account) {
         catalog.update(account);
         isProposalOutdated.set(true);
+        changes.request();
     }
 
     /** The services start later, when the replicated settings allow it. */
@@ -159,8 +176,7 @@ public final class JetStreamNode implements AutoCloseable {
                 JetStreamService.refuseUnserved(account.router());
             }
         });
-        copier.start(timers);
-        ClusterAdvisories advisories = new ClusterAdvisories(parts, group, catalog, systemAdvisories);
+
         FailureLoggingTask.schedule(
                 timers, "publishing advisories", advisories::poll, 0, ClusterAdvisories.POLL_MILLIS);
         FailureLoggingTask.schedule(
@@ -169,7 +185,8 @@ public final class JetStreamNode implements AutoCloseable {
                 () -> services().keySet().forEach(mqtt::watch),
                 MQTT_POLL_MILLIS,
                 MQTT_POLL_MILLIS);
-        FailureLoggingTask.schedule(timers, "following the settings of JetStream", this::poll, 0, POLL_MILLIS);
+        isStarted = true;
+        changes.request();
         FailureLoggingTask.schedule(
                 timers,
                 "fetching the accounts of JetStream",
@@ -182,8 +199,17 @@ public final class JetStreamNode implements AutoCloseable {
         configured.fetchMissingAccounts(inForce, parts.gateway().authenticator().jwtVerifier());
     }
 
-    private void poll() {
+    private boolean followChanges() {
+        if (!isStarted) {
+            return false;
+        }
         offerSettings();
+        followSettings();
+        advisories.announceChanges();
+        return false;
+    }
+
+    private void followSettings() {
         ReplicatedSettings present = parts.machine().view().settings();
         if (present.equals(replicated)
                 || present.equals(ReplicatedSettings.NONE)) { // a replica has none while it installs a checkpoint
@@ -234,6 +260,7 @@ public final class JetStreamNode implements AutoCloseable {
         copier.onLeaderReady();
         republisher.setLeading(true);
         ownTerm.begin(term);
+        changes.request();
     }
 
     public void onNotLeader() {
@@ -264,6 +291,9 @@ public final class JetStreamNode implements AutoCloseable {
             publish(due.account(), due.advisory());
         } else if (event instanceof ReplicaEvent.Opened) {
             catalog.replaceAll(parts.machine().streams().all());
+            changes.request();
+        } else if (event instanceof ReplicaEvent.Configured) {
+            changes.request();
         }
     }
 

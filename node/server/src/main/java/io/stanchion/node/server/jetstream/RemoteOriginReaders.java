@@ -60,9 +60,10 @@ final class RemoteOriginReaders {
         return byId.containsKey(id);
     }
 
-    /** The readers have no timers, so that all their work counts for the turns of their account. */
-    void requestPolls() {
+    /** The readers have no timers, so that all their work counts for the turns of their account. Returns whether there are any. */
+    boolean requestPolls() {
         byId.forEach((id, stream) -> onDue.accept(stream.account, List.of(id)));
+        return !byId.isEmpty();
     }
 
     /** Follows the applied state of a stream. Returns the origin whose turn it is; null if none has messages. */

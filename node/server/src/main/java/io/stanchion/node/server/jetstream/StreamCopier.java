@@ -3,6 +3,7 @@ package io.stanchion.node.server.jetstream;
 import com.google.protobuf.ByteString;
 import io.stanchion.fair.ConcurrencyLimits;
 import io.stanchion.fair.FairQueue;
+import io.stanchion.gateway.core.OnDemandPoll;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.limit.IsolatedFaults;
 import io.stanchion.limit.IsolatedFaults.Unit;
@@ -55,6 +56,7 @@ final class StreamCopier implements AutoCloseable {
     private final JetStreamParts parts;
     private final IsolatedFaults faults;
     private final RemoteOriginReaders remote;
+    private final OnDemandPoll remotePolls;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, Threads.numberedDaemons("jetstream-copy"), new ThreadPoolExecutor.DiscardPolicy());
     private final ThreadOwner owner = new ThreadOwner();
@@ -74,11 +76,8 @@ final class StreamCopier implements AutoCloseable {
         this.parts = parts;
         faults = memory.limitCounters().faults();
         remote = new RemoteOriginReaders(parts.accounts(), domain, memory, this::onDue);
-    }
-
-    void start(ScheduledExecutorService timers) {
-        FailureLoggingTask.schedule(
-                timers, "polling the origins of streams", remote::requestPolls, POLL_MILLIS, POLL_MILLIS);
+        remotePolls = FailureLoggingTask.onDemand(
+                parts.calls().context().timers(), "polling the origins of streams", remote::requestPolls, POLL_MILLIS);
     }
 
     /** Adds what only the leader knows about remote origins. */
@@ -197,6 +196,9 @@ final class StreamCopier implements AutoCloseable {
             CopyStep step = isLeading ? parts.machine().streams().nextCopy(id) : null;
             RemoteOriginReaders.Ready received =
                     isLeading ? remote.poll(id, parts.machine().streams().remoteOrigins(id)) : null;
+            if (remote.has(id)) {
+                remotePolls.request();
+            }
             if (received != null && (step == null || received.origin().step().rank() < step.rank())) {
                 step = received.origin().step();
             } else {
