@@ -2,6 +2,8 @@ package io.stanchion.node.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.stanchion.embedded.Stanchion;
 import io.stanchion.thread.Threads;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,7 @@ public final class StartupCacheTrainingRun {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final List<String> PAGES = List.of("/healthz", "/metrics", "/varz", "/streaming/serverz");
     private static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
+    private static final long REQUESTS_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
     private static final long POLL_MILLIS = 50;
     private static final int ATTEMPTS_MAX = 100;
 
@@ -72,10 +76,11 @@ public final class StartupCacheTrainingRun {
                 awaitPort(node.clientPort());
                 try (StanTrainingClient client = StanTrainingClient.connect(node.clientPort(), "", CLUSTER)) {
                     client.work(messages / nodes.size());
-                    new JetStreamTrainingClient(client.connection(), "stream" + node.clientPort())
+                    new JetStreamTrainingClient(client.connection(), Integer.toString(node.clientPort()))
                             .work(messages / nodes.size());
                 }
             }
+            requestAcrossNodes(nodes.get(0), nodes.get(1), messages);
             restart(nodes.get(1), second);
             restart(nodes.get(2), third);
             for (String page : PAGES) {
@@ -86,6 +91,26 @@ public final class StartupCacheTrainingRun {
             Runtime.getRuntime().halt(STATUS_FAILED);
         }
         System.exit(0); // stops the node that the main thread runs, as a signal would
+    }
+
+    /** Plain NATS takes other paths between the nodes than the deliveries of a leader. */
+    private static void requestAcrossNodes(Node from, Node to, int requests)
+            throws IOException, InterruptedException, TimeoutException {
+        try (Connection requester = Nats.connect("nats://127.0.0.1:" + from.clientPort());
+                Connection responder = Nats.connect("nats://127.0.0.1:" + to.clientPort())) {
+            responder
+                    .createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData()))
+                    .subscribe("echo");
+            long end = System.nanoTime() + REQUESTS_NANOS_MAX;
+            // The first requests find no responder, until the subscription has reached the other node.
+            for (int answered = 0; answered < requests; ) {
+                if (requester.request("echo", new byte[128], Duration.ofSeconds(1)) != null) {
+                    answered++;
+                } else if (System.nanoTime() - end > 0) {
+                    throw new TimeoutException("no answer to a request between two nodes");
+                }
+            }
+        }
     }
 
     /** A node that has data reads its log and its database. A first start does not load the classes for that. */

@@ -18,7 +18,10 @@ final class JvmStartupCacheBuilder {
     /** By name, because it runs the whole program, of which this command is a part. */
     private static final String MAIN_CLASS = "io.stanchion.node.cli.StartupCacheTrainingRun";
 
-    private static final int MESSAGES = 3000;
+    private static final boolean HAS_PROFILES = Runtime.version().feature() >= 25;
+
+    /** Few messages load all classes. But a method gets a profile for C2 only after about 5000 calls. */
+    private static final int MESSAGES = HAS_PROFILES ? 6000 : 300;
 
     private JvmStartupCacheBuilder() {}
 
@@ -53,7 +56,7 @@ final class JvmStartupCacheBuilder {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        String option = Runtime.version().feature() < 25 ? "-XX:ArchiveClassesAtExit=" : "-XX:AOTCacheOutput=";
+        String option = HAS_PROFILES ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
         Collections.addAll(command, "-Xms64m", "-Xmx384m", "-Xlog:disable", "-Xlog:all=off");
         Collections.addAll(command, option + recorded, "-XX:ErrorFile=" + work.resolve("crash"));
         Collections.addAll(command, "-cp", System.getProperty("java.class.path"));
