@@ -622,7 +622,7 @@
             <environmentVariables>
               <!-- Nodes run on the JDK of the build, with the same options on every machine. -->
               <STANCHION_JAVA>${java.home}/bin/java</STANCHION_JAVA>
-              <STANCHION_JVM_PROFILE>small</STANCHION_JVM_PROFILE>
+              <STANCHION_JVM_PROFILE>quick</STANCHION_JVM_PROFILE>
               <STANCHION_HEAP>1g</STANCHION_HEAP>
               <STANCHION_BUILD>off</STANCHION_BUILD>
             </environmentVariables>

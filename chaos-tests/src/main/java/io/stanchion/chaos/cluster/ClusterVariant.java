@@ -9,7 +9,7 @@ import java.util.Map;
  * @param tls whether the nodes connect to each other with mutual TLS
  */
 public record ClusterVariant(boolean tls, JvmProfile jvm) {
-    public static final ClusterVariant PLAIN = new ClusterVariant(false, JvmProfile.SMALL);
+    public static final ClusterVariant PLAIN = new ClusterVariant(false, JvmProfile.QUICK);
 
     /** Nodes in network namespaces always use TLS: a node refuses plain connections on other addresses than loopback. */
     public ClusterVariant satisfying(ClusterRequirements needs) {
@@ -18,7 +18,7 @@ public record ClusterVariant(boolean tls, JvmProfile jvm) {
 
     ClusterPlan applyTo(ClusterPlan plan) {
         Map<String, String> environment = new HashMap<>(plan.environment());
-        environment.put("STANCHION_JVM_PROFILE", jvm.label());
+        environment.putAll(jvm.environment());
         return (tls ? plan.withTls() : plan).withEnvironment(environment);
     }
 }

@@ -2,6 +2,7 @@ package io.stanchion.chaos.demo;
 
 import io.stanchion.chaos.cluster.ClusterException;
 import io.stanchion.chaos.cluster.ClusterPlan;
+import io.stanchion.chaos.cluster.JvmProfile;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.testkit.LoopbackPorts;
@@ -78,7 +79,7 @@ public final class Demo implements Callable<Integer> {
         checkArguments();
         checkPorts();
         Path directory = newDirectory();
-        try (ProcessCluster cluster = new ProcessCluster(ClusterPlan.onPorts(directory, ports))) {
+        try (ProcessCluster cluster = new ProcessCluster(ClusterPlan.onPorts(directory, ports).withEnvironment(JvmProfile.QUICK.environment()))) {
             DemoReport report;
             try (DemoRun run = new DemoRun(settings(), cluster, screen)) {
                 report = run.execute();

@@ -76,8 +76,8 @@ public final class Chaos implements Callable<Integer> {
     @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")
     private boolean tls;
 
-    @Option(names = "--jvm", paramLabel = "PROFILE", description = "For profile one: small (the default) or large.")
-    private JvmProfile jvm = JvmProfile.SMALL;
+    @Option(names = "--jvm", paramLabel = "PROFILE", description = "For profile one: quick (the default), small or large.")
+    private JvmProfile jvm = JvmProfile.QUICK;
 
     @Option(
             names = "--rate",

@@ -18,12 +18,12 @@ final class RoundMatrix {
     /** More faults would save little time, and a failure would take long to repeat. */
     static final int FAULTS_PER_ROUND_MAX = 8;
 
-    private static final ClusterVariant TLS = new ClusterVariant(true, JvmProfile.SMALL);
-    private static final ClusterVariant LARGE = new ClusterVariant(false, JvmProfile.LARGE);
+    private static final ClusterVariant TLS = new ClusterVariant(true, JvmProfile.QUICK);
+    private static final ClusterVariant SMALL = new ClusterVariant(false, JvmProfile.SMALL);
     private static final ClusterVariant LARGE_TLS = new ClusterVariant(true, JvmProfile.LARGE);
 
-    /** One round in four has the large profile. On two cores, its C2 compiler competes with the nodes. */
-    private static final List<ClusterVariant> VARIANTS = List.of(PLAIN, TLS, PLAIN, LARGE_TLS, TLS, PLAIN, TLS, LARGE);
+    /** One round in four has a profile for production. On two cores, its C2 compiler competes with the nodes. */
+    private static final List<ClusterVariant> VARIANTS = List.of(PLAIN, TLS, PLAIN, LARGE_TLS, TLS, PLAIN, TLS, SMALL);
 
     /** The rounds of every build. The suite {@code failover} has further fixed rounds. */
     static final List<RoundPlan> GATE = List.of(round(1990578931, PLAIN, "kill-leader"));

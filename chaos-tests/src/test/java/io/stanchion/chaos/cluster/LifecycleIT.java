@@ -42,7 +42,7 @@ class LifecycleIT {
             }
             assertThat(node.terminate(TIMEOUT)).isZero();
 
-            node.change(Installation.launcher(), Map.of("STANCHION_JVM_PROFILE", JvmProfile.LARGE.label()));
+            node.change(Installation.launcher(), JvmProfile.LARGE.environment());
             node.start();
             node.awaitReady(TIMEOUT);
             try (StreamingSession session = open(single, node)) {

@@ -27,7 +27,7 @@ class SlowRoundsIT {
         return List.of(
                 RoundMatrix.round(
                         1990578931,
-                        new ClusterVariant(true, JvmProfile.SMALL),
+                        new ClusterVariant(true, JvmProfile.QUICK),
                         // Messages for the subscribers of a frozen node became dead letters.
                         "pause-leader",
                         "kill-leader",

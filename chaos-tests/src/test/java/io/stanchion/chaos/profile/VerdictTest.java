@@ -52,7 +52,7 @@ class VerdictTest {
                 .containsExactly("kill-leader passed", "pause-leader failed", "kill-follower passed");
         assertThat(verdict.results().get(1).detail())
                 .startsWith("lost-messages: one")
-                .endsWith("chaos one kill-leader pause-leader kill-follower --seed 7 --time 0 --jvm small");
+                .endsWith("chaos one kill-leader pause-leader kill-follower --seed 7 --time 0 --jvm quick");
     }
 
     @Test

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Encryption and signatures in native code, for TLS, S3 and encryption at rest. Java's own code is fast only when the C2 compiler has
- * compiled it. That takes minutes, and C2 is disabled on machines with fewer than four CPUs. There, Java encrypts 9 MB/s and needs 34 ms
+ * compiled it. That can take minutes. Until then, Java encrypts 9 MB/s and needs 34 ms
  * for an RSA signature; the native code encrypts 900 MB/s and needs 1.2 ms.
  *
  * <p>Where the native library does not support the platform, Java's code stays in use.

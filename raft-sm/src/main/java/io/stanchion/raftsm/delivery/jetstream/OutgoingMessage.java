@@ -23,7 +23,7 @@ public final class OutgoingMessage {
     /** Five numbers with their dots. */
     private static final int NUMBERS_BYTES_MAX = 5 * (1 + DIGITS_MAX);
 
-    /** Divides an int by ten. Small machines run without C2, and C1 does not replace a division by a multiplication. */
+    /** Divides an int by ten. A new node runs C1 code, and C1 does not replace a division by a multiplication. */
     private static final long ONE_TENTH = 0xCCCCCCCDL;
 
     private static final int ONE_TENTH_SHIFT = 35;

@@ -20,6 +20,7 @@ public final class JvmOptions {
     private static final Pattern CONDITION = Pattern.compile("([a-z0-9][a-z0-9,-]*): *(.*)");
     private static final Pattern RELEASES = Pattern.compile("(\\d+)(-?)(\\d*)");
     private static final Pattern SIZE = Pattern.compile("([1-9]\\d{0,11})([kKmMgG]?)");
+    private static final Set<String> PROFILES = Set.of("small", "large", "quick");
     private static final int LARGE_CPUS_MIN = 4;
     private static final long INITIAL_HEAP_MB = 160;
     private static final long HEAP_MB_MIN = 1024;
@@ -117,8 +118,8 @@ public final class JvmOptions {
 
     private String profile() {
         String profile = variable("STANCHION_JVM_PROFILE", cpus < LARGE_CPUS_MIN ? "small" : "large");
-        if (!profile.equals("small") && !profile.equals("large")) {
-            throw new IllegalArgumentException("STANCHION_JVM_PROFILE is \"" + profile + "\"; write small or large");
+        if (!PROFILES.contains(profile)) {
+            throw new IllegalArgumentException("STANCHION_JVM_PROFILE is \"" + profile + "\"; write small, large or quick");
         }
         return profile;
     }

@@ -25,6 +25,7 @@ class JvmOptionsTest {
     @ParameterizedTest
     @CsvSource({
         "stanchion, -c, 17, small, 200m",
+        "stanchion, -c, 25, quick, 200m",
         "stanchion, '', 21, large, 131072k",
         "nats-streaming-server, backup, 25, small, 100m",
         "stanchion, backup, 24, large, 2g",
