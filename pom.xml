@@ -42,7 +42,7 @@
     <!-- Test JVMs exit before C2 pays off; without C2 the code cache would be only 48 MB. A large metaspace avoids full collections while classes load.
          Tests block threads of the common pool, so its size must not depend on the machine.
          With assertions, the PostgreSQL driver throws an AssertionError instead of an SQLException if a connection closes during a batch. -->
-    <test.jvm.options>-da:org.postgresql... -Xmx1536m -XX:MetaspaceSize=256m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options} ${test.os.options}</test.jvm.options>
+    <test.jvm.options>-da:org.postgresql... -Xmx2304m -XX:MetaspaceSize=256m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${test.jdk.options} ${test.os.options}</test.jvm.options>
     <test.jdk.options/>
     <test.os.options/>
     <!-- Unit tests compute, and integration tests mostly wait. -->

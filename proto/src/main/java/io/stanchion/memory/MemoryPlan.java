@@ -12,13 +12,14 @@ public record MemoryPlan(long totalBytes, LimitCounters limitCounters) {
     /** The ratio of {@code -Xmx} to the heap that the parallel collector reports. */
     public static final double XMX_FACTOR = 9.0 / 8;
 
+    /** In a heap of this size, most queues and caches have their full size. More would not make them faster. */
+    public static final long FULL_SIZE_BYTES = 2L << 30;
+
     /** Read once, because some collectors report another size after each collection. */
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /** A message that is larger than its pool is admitted alone, up to this part of the memory. */
     private static final int SPARE_PART = 8;
-
-    private static final long SLOW_GROWTH_FROM_BYTES = 1L << 30;
 
     /** A plan with new counters. */
     public MemoryPlan(long totalBytes) {
@@ -30,15 +31,8 @@ public record MemoryPlan(long totalBytes, LimitCounters limitCounters) {
         return new MemoryPlan(HEAP_BYTES);
     }
 
-    /**
-     * A pool that grows slowly has the same size in heaps of 1 to 2 GB, and twice that size in 4 GB. If all pools grew with the heap, a larger heap
-     * would leave hardly more room for the fixed pools of a cluster.
-     */
     public long bytes(MemoryPool pool) {
-        if (pool.growsSlowly() && totalBytes > SLOW_GROWTH_FROM_BYTES) {
-            return Math.max(SLOW_GROWTH_FROM_BYTES, totalBytes / 2) / pool.divisor();
-        }
-        return pool.divisor() == 0 ? pool.fixedBytes() : totalBytes / pool.divisor();
+        return pool.bytesIn(totalBytes);
     }
 
     /** The largest {@code max_memory} that this node can hold. */

@@ -157,7 +157,7 @@ public enum JetStreamError {
             10023,
             50,
             503,
-            "insufficient resources: no memory for this atomic batch; send smaller or fewer batches, or raise STANCHION_HEAP above 2g"),
+            "insufficient resources: no memory for this atomic batch; send smaller or fewer batches, or raise STANCHION_HEAP"),
     COUNTER_NOT_UPDATABLE(10052, 50, 500, "stream configuration update can not change message counter setting"),
     PERSIST_MODE_NOT_UPDATABLE(10052, 51, 500, "stream configuration update can not change persist mode"),
     COUNTER_TOO_LARGE(10054, 50, 400, "message size exceeds maximum allowed: a counter can have {} digits"),

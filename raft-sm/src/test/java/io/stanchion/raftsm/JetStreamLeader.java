@@ -33,6 +33,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.ScanMemory;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
@@ -198,7 +199,8 @@ public final class JetStreamLeader implements JetStreamSink {
         this.log = log;
         this.clients = clients;
         this.dispatchers = dispatchers;
-        consumers = new JetStreamConsumers(dispatchers, log.term, () -> log.nowNanos, this);
+        consumers = new JetStreamConsumers(
+                dispatchers, log.term, () -> log.nowNanos, this, new ScanMemory(8 << 20, 160 << 20));
         apply(CommandProto.newBuilder()
                 .setBeginTerm(BeginTermProto.newBuilder().setTerm(log.term))
                 .build());

@@ -103,6 +103,11 @@ public final class MemoryStore implements RunIndex, IndexStore {
         return false;
     }
 
+    @Override
+    public long cacheBytesMax() {
+        return EMPTY.cacheBytesMax();
+    }
+
     /** An import may skip sequences once its channel is empty. The trim that has emptied it comes after the runs of the same write.
      * Only a mirror or a loaded stream may skip sequences at any time. */
     private void checkGapsAreTrimmed() {

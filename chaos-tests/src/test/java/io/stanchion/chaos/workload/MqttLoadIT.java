@@ -27,7 +27,9 @@ class MqttLoadIT {
 
     private static ProcessCluster start() throws Exception {
         ProcessCluster cluster = ProcessCluster.startFor(
-                ClusterRequirements.PLAIN.andJetStreamIfPossible(), ClusterVariant.PLAIN, Map.of());
+                ClusterRequirements.PLAIN.andJetStreamIfPossible(),
+                ClusterVariant.PLAIN,
+                Map.of("STANCHION_HEAP", "2g"));
         cluster.awaitReady(TIMEOUT);
         return cluster;
     }

@@ -392,7 +392,7 @@ public enum Difference {
     BATCH_SIZE(
             Area.STREAMS,
             "Limits only the number of messages in an atomic batch.",
-            "Also [limits the bytes](jetstream.md#batches): about 15 MB with a heap of 1 to 2 GB (the error 10023), and 64 MB with any heap (10199).",
+            "Also [limits the bytes](jetstream.md#batches): about 15 MB with a heap of 2 GB (the error 10023), and 64 MB with any heap (10199).",
             "A batch waits in memory, and all accounts wait while it is stored."),
     BATCH_OWNER(
             Area.STREAMS,

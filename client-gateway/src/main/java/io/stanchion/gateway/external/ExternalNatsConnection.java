@@ -50,7 +50,6 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     private static final int OUTGOING_MESSAGES_MAX = 16_384;
     private static final long OUTGOING_DELIVERY_BYTES_MAX = 8L << 20;
     private static final long WAITING_MESSAGES_MAX = 1L << 19;
-    private static final long WAITING_BYTES_MAX = MemoryPool.EXTERNAL_INPUT.fixedBytes() / 2; // for each dispatcher
     private static final ClientMemoryQuota.Owner ALL_CLIENTS = ClientMemoryQuota.Owner.of("", "", 0);
     private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(2);
 
@@ -80,14 +79,15 @@ public final class ExternalNatsConnection implements MessageBus, AutoCloseable {
     private ExternalNatsConnection(Connection connection, ExternalNatsListener events, MemoryPlan memory) {
         this.connection = connection;
         this.events = events;
-        this.requests = dispatcher(connection);
-        this.replies = dispatcher(connection);
+        long waitingBytesMax = memory.bytes(MemoryPool.EXTERNAL_INPUT) / 2;
+        this.requests = dispatcher(connection, waitingBytesMax);
+        this.replies = dispatcher(connection, waitingBytesMax);
         this.largeRequests = new LargeMessageMemory(memory, MemoryPool.LARGE_FROM_CLIENTS);
     }
 
-    private static Dispatcher dispatcher(Connection connection) {
+    private static Dispatcher dispatcher(Connection connection, long waitingBytesMax) {
         Dispatcher dispatcher = connection.createDispatcher();
-        dispatcher.setPendingLimits(WAITING_MESSAGES_MAX, WAITING_BYTES_MAX);
+        dispatcher.setPendingLimits(WAITING_MESSAGES_MAX, waitingBytesMax);
         return dispatcher;
     }
 

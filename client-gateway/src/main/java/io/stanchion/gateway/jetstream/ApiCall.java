@@ -266,7 +266,7 @@ final class ApiCall {
             execute(next, reply.getRead());
         } else {
             fail(JetStreamError.RESOURCES_EXHAUSTED.with("no memory for a response of " + reply.getSerializedSize()
-                    + " bytes; send fewer requests at once, or raise STANCHION_HEAP above 2g"));
+                    + " bytes; send fewer requests at once, or raise STANCHION_HEAP"));
         }
     }
 

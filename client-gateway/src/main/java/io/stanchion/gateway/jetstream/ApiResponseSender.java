@@ -12,6 +12,7 @@ import io.stanchion.gateway.core.memory.LargeMessageMemory.Reservation;
 import io.stanchion.gateway.core.memory.MemoryCharge;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.service.ReplySender;
+import io.stanchion.memory.MemoryPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -27,9 +28,9 @@ final class ApiResponseSender {
     private final Router router;
     private final ReplySender replies;
 
-    ApiResponseSender(Router router, Timers timers) {
+    ApiResponseSender(Router router, Timers timers, MemoryPlan plan) {
         this.router = router;
-        this.replies = new ReplySender(router, timers, System::nanoTime);
+        this.replies = new ReplySender(router, timers, System::nanoTime, plan);
     }
 
     /** Sends a small response. It is kept for a while if its client is in this account, and is reconnecting. */

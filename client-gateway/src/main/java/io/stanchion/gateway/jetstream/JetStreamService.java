@@ -40,11 +40,12 @@ public final class JetStreamService implements AutoCloseable {
     /** The domain is read once, from the settings. */
     public JetStreamService(JetStreamContext context) {
         FencedRefusalSender refusals =
-                new FencedRefusalSender(context.log(), context.router().limitCounters());
+                new FencedRefusalSender(context.log(), context.resources().plan());
         this.context = context;
         this.domain = context.settings().get().getDomain();
         this.pacer = new QueryPacer(context);
-        this.responses = new ApiResponseSender(context.router(), context.timers());
+        this.responses = new ApiResponseSender(
+                context.router(), context.timers(), context.resources().plan());
         this.advisories = new AdvisoryPublisher(context, domain);
         this.pulls = new PullRequestHandler(context, responses);
         this.api = new ApiDispatcher(

@@ -3,6 +3,7 @@ package io.stanchion.gateway.service;
 import io.stanchion.gateway.core.LinkAsSender;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.Refusal;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FencedRefusalSender {
     /** For all accounts of this node. Further refusals are dropped. */
-    public static final long BYTES_MAX = MemoryPool.FENCED_REFUSALS.fixedBytes();
+    private final long bytesMax;
 
     private final ReplicatedLog log;
     private final LimitCounters limitCounters;
@@ -34,9 +35,10 @@ public final class FencedRefusalSender {
 
     private record Held(LinkAsSender link, int bytes, Runnable send) {}
 
-    public FencedRefusalSender(ReplicatedLog log, LimitCounters limitCounters) {
+    public FencedRefusalSender(ReplicatedLog log, MemoryPlan plan) {
         this.log = log;
-        this.limitCounters = limitCounters;
+        this.limitCounters = plan.limitCounters();
+        this.bytesMax = plan.bytes(MemoryPool.FENCED_REFUSALS);
     }
 
     /**
@@ -53,7 +55,7 @@ public final class FencedRefusalSender {
 
     /** Returns the refusals to confirm now; null if there are none. */
     private synchronized @Nullable List<Held> hold(long epoch, Held refusal) {
-        if (refusal.link.addRefusalBytes(refusal.bytes) > BYTES_MAX) {
+        if (refusal.link.addRefusalBytes(refusal.bytes) > bytesMax) {
             limitCounters.record(
                     Limit.LINK_REFUSALS,
                     "dropped an error for a client behind a link, because too many wait for the log");

@@ -7,6 +7,8 @@ import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.MessageBus;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.Timers;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.Login;
 import java.util.function.LongSupplier;
@@ -20,9 +22,9 @@ public final class ReplySender {
     private final MessageBus bus;
     private final UndeliveredReplyBuffer held;
 
-    public ReplySender(MessageBus bus, Timers timers, LongSupplier nanoTime) {
+    public ReplySender(MessageBus bus, Timers timers, LongSupplier nanoTime, MemoryPlan plan) {
         this.bus = bus;
-        this.held = new UndeliveredReplyBuffer(bus, timers, nanoTime);
+        this.held = new UndeliveredReplyBuffer(bus, timers, nanoTime, plan.bytes(MemoryPool.PENDING_REPLIES));
     }
 
     /** Returns false if the response has to wait for its receiver, or if there is none. */

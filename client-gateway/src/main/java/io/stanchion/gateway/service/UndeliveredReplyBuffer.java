@@ -10,7 +10,6 @@ import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.EvictionPolicy;
 import io.stanchion.gateway.core.memory.EvictionPolicy.Held;
 import io.stanchion.limit.Limit;
-import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.AuthorizedRecipient;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,12 +26,11 @@ import org.jspecify.annotations.Nullable;
  * another, and still waits for the responses to its earlier requests. So a response without a subscriber is kept until the inbox has one
  * again.
  *
- * <p>Responses are dropped after {@link #TIMEOUT_MILLIS}. Beyond {@link #BYTES_MAX}, the user with the most loses responses at once, which is
+ * <p>Responses are dropped after {@link #TIMEOUT_MILLIS}. Beyond {@link #bytesMax}, the user with the most loses responses at once, which is
  * logged once. Each account has its own instance. Thread-safe.
  */
 final class UndeliveredReplyBuffer {
     static final long TIMEOUT_MILLIS = 10_000;
-    static final long BYTES_MAX = MemoryPool.PENDING_REPLIES.fixedBytes();
 
     /** An upper estimate of the memory that a response needs besides its bytes. */
     private static final int OVERHEAD_BYTES = 100;
@@ -47,6 +45,7 @@ final class UndeliveredReplyBuffer {
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
+    private final long bytesMax;
     private final MessageBus bus;
     private final Timers timers;
     private final LongSupplier nanoTime;
@@ -82,7 +81,8 @@ final class UndeliveredReplyBuffer {
         }
     }
 
-    UndeliveredReplyBuffer(MessageBus bus, Timers timers, LongSupplier nanoTime) {
+    UndeliveredReplyBuffer(MessageBus bus, Timers timers, LongSupplier nanoTime, long bytesMax) {
+        this.bytesMax = bytesMax;
         this.bus = bus;
         this.timers = timers;
         this.nanoTime = nanoTime;
@@ -100,7 +100,7 @@ final class UndeliveredReplyBuffer {
             }
             inbox.payloads.add(payload);
             charge(inbox, OVERHEAD_BYTES + payload.length);
-            if (bytes > BYTES_MAX) {
+            if (bytes > bytesMax) {
                 bus.limitCounters()
                         .record(
                                 Limit.PENDING_REPLIES,
@@ -123,7 +123,7 @@ final class UndeliveredReplyBuffer {
 
     /** Frees an eighth, so that the inboxes are not sorted for each response. The newest responses of an inbox are dropped first. */
     private void evict() {
-        long targetBytes = BYTES_MAX / 8 * 7;
+        long targetBytes = bytesMax / 8 * 7;
         EvictionPolicy<Inbox> holders = new EvictionPolicy<>(
                 inboxes.values().stream().map(Inbox::sample).toList());
         while (bytes > targetBytes) {

@@ -6,6 +6,7 @@ import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.gateway.service.LinkRequestAdmission;
 import io.stanchion.gateway.service.ReplicatedLog;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.ReplyProto;
 import java.util.function.Consumer;
@@ -27,10 +28,10 @@ final class LinkFencingAppender {
     private final LimitCounters limitCounters;
     private final FencedRefusalSender refusals;
 
-    LinkFencingAppender(ReplicatedLog log, LimitCounters limitCounters) {
+    LinkFencingAppender(ReplicatedLog log, MemoryPlan plan) {
         this.log = log;
-        this.limitCounters = limitCounters;
-        this.refusals = new FencedRefusalSender(log, limitCounters);
+        this.limitCounters = plan.limitCounters();
+        this.refusals = new FencedRefusalSender(log, plan);
     }
 
     /** @param onReply not called if another node serves the caller's link by now */

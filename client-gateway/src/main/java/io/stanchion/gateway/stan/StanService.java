@@ -66,9 +66,9 @@ public final class StanService implements AutoCloseable {
         this.names = context.names();
         this.livenessProbe = new LivenessProbe(
                 context.requests(), context.timers(), context.allNodesConnected(), DUPLICATE_CHECK_MILLIS);
-        this.replies = new ReplySender(bus, context.timers(), System::nanoTime);
+        this.replies = new ReplySender(bus, context.timers(), System::nanoTime, context.memory());
         this.refusals = new RefusalLogger(subjects.account());
-        LinkFencingAppender requests = new LinkFencingAppender(context.log(), bus.limitCounters());
+        LinkFencingAppender requests = new LinkFencingAppender(context.log(), context.memory());
         this.connects = new StanConnectHandler(
                 subjects, owner, replies, context.log(), requests, livenessProbe, sessions, refusals);
         this.pings = new StanPingHandler(replies, requests, context.sessions());

@@ -23,6 +23,7 @@ import io.stanchion.gateway.security.User;
 import io.stanchion.gateway.security.User.ConnectionType;
 import io.stanchion.gateway.websocket.UpgradeClientInfo;
 import io.stanchion.gateway.wire.ServerInfo;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -240,12 +241,12 @@ class SubscriptionMemoryTest {
         }
     }
 
-    /** The parallel collector makes only 910 MB of a heap of 1 GB available. */
     @ParameterizedTest
-    @CsvSource({"10000, false", "5000, true"})
-    void shouldFitTheStreamingClientsOfOneUserIntoTheDefaultHeap(int clients, boolean isTls) {
-        long heap = 910L << 20;
-        ClientMemoryQuota connections = new ClientMemoryQuota(heap / MemoryPool.CONNECTIONS.divisor(), () -> 0);
+    @CsvSource({"10000, false", "4000, true"})
+    void shouldFitTheStreamingClientsOfOneUserIntoAHeapOfOneGigabyte(int clients, boolean isTls) {
+        long heap = 1L << 30;
+        ClientMemoryQuota connections =
+                new ClientMemoryQuota(new MemoryPlan(heap).bytes(MemoryPool.CONNECTIONS), () -> 0);
         ClientMemoryQuota shared = new ClientMemoryQuota(heap / MemoryPool.SUBSCRIPTIONS.divisor(), () -> 0);
         long connection = ConnectionHeapCost.PLAIN_BYTES + (isTls ? ConnectionHeapCost.TLS_BYTES : 0L);
         long inboxes = 5 * SubscriptionHeapCost.local(Subject.of("_INBOX." + "x".repeat(22)), null, Subject.of("1"));

@@ -88,7 +88,7 @@ final class JetStreamFixture implements LeaderRpcClient {
                         new MemoryCharge(
                                 ClientMemoryQuota.forEvictableEntries(plan), ClientMemoryQuota.Owner.of("", "", 0)),
                         () -> routerNanos,
-                        plan.limitCounters());
+                        plan);
         FastThreadLocal.removeAll(); // an embedded channel of another test makes this thread look like an event loop
         service = new JetStreamService(new JetStreamContext(
                 "A",

@@ -12,6 +12,8 @@ import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.ServiceFixture;
 import io.stanchion.limit.Limit;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class UndeliveredReplyBufferTest {
+    private static final long BYTES_MAX = MemoryPlan.ofWholeHeap().bytes(MemoryPool.PENDING_REPLIES);
     private static final Subject INBOX = Subject.of("_INBOX.client.acks");
 
     private final Router router = new Router();
@@ -32,7 +35,7 @@ class UndeliveredReplyBufferTest {
         lastDelayMillis = delayMillis;
         return () -> timers.remove(task);
     };
-    private final ReplySender replies = new ReplySender(router, byHand, () -> nanos);
+    private final ReplySender replies = new ReplySender(router, byHand, () -> nanos, MemoryPlan.ofWholeHeap());
 
     @Test
     void shouldKeepAnAnswerUntilTheClientListensAgain() {
@@ -100,7 +103,7 @@ class UndeliveredReplyBufferTest {
         look();
 
         assertThat(heard).hasSizeBetween(8_192, 12_000);
-        assertThat(heard.stream().mapToLong(String::length).sum()).isLessThan(UndeliveredReplyBuffer.BYTES_MAX);
+        assertThat(heard.stream().mapToLong(String::length).sum()).isLessThan(BYTES_MAX);
         assertThat(replies.areSent()).isTrue();
         assertThat(router.limitCounters().count(Limit.PENDING_REPLIES)).isPositive();
     }
@@ -183,6 +186,6 @@ class UndeliveredReplyBufferTest {
         listen(Subject.of("_INBOX.gone.>"));
         look();
 
-        assertThat(heard).hasSizeBetween(1, (int) UndeliveredReplyBuffer.BYTES_MAX / 4_000);
+        assertThat(heard).hasSizeBetween(1, (int) BYTES_MAX / 4_000);
     }
 }

@@ -10,8 +10,9 @@ import io.stanchion.gateway.core.PublishOrderBarrier;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.service.ChannelPublication;
-import io.stanchion.gateway.service.FencedRefusalSender;
 import io.stanchion.gateway.service.LinkRequestAdmission;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.Login;
 import io.stanchion.proto.Refusals;
 import io.stanchion.proto.StanErrors;
@@ -145,7 +146,8 @@ class LinkRequestsTest {
 
     @Test
     void shouldBoundTheRefusalsThatWaitForAConfirmation() {
-        int fitting = (int) (FencedRefusalSender.BYTES_MAX / LinkRequestAdmission.REQUEST_BYTES);
+        int fitting =
+                (int) (MemoryPlan.ofWholeHeap().bytes(MemoryPool.FENCED_REFUSALS) / LinkRequestAdmission.REQUEST_BYTES);
         for (int i = 0; i < fitting; i++) {
             refusePublish();
         }

@@ -1,5 +1,8 @@
 package io.stanchion.raftsm.ratis;
 
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
+
 /**
  * How much of the Raft log may stay on disk, which decides when a snapshot is due. A quarter of the bytes is written
  * between two snapshots. Another quarter is kept behind a snapshot, so that nodes that were away for a short time can
@@ -10,8 +13,9 @@ package io.stanchion.raftsm.ratis;
  * @param entriesMax kept behind a snapshot, however small they are: each takes some hundred bytes of heap
  * @param intervalNanos a snapshot is due after this time even if little was written
  * @param hasFollowers whether other nodes may need the log behind a snapshot
+ * @param cacheBytes the heap for the last two segments, which Ratis keeps there
  */
-public record LogBudget(long bytesMax, int entriesMax, long intervalNanos, boolean hasFollowers) {
+public record LogBudget(long bytesMax, int entriesMax, long intervalNanos, boolean hasFollowers, long cacheBytes) {
     private static final long MIB = 1 << 20;
 
     /** At most this part of the disk is for the log. */
@@ -20,15 +24,17 @@ public record LogBudget(long bytesMax, int entriesMax, long intervalNanos, boole
     /** The log works with less, but would take snapshots all the time. */
     private static final long BYTES_MIN = 16 * MIB;
 
-    /** Ratis has the last two segments on the heap, so larger ones would be more work for the garbage collector. */
-    private static final long SEGMENT_BYTES_MAX = 8 * MIB;
-
     /** Bounds the heap for a log that exceeds the budget, as a multiple of {@code entriesMax}. */
     private static final int CATCH_UP_ENTRIES_FACTOR = 10;
 
     /** The budget of a member of a cluster. */
     public LogBudget(long bytesMax, int entriesMax, long intervalNanos) {
-        this(bytesMax, entriesMax, intervalNanos, true);
+        this(
+                bytesMax,
+                entriesMax,
+                intervalNanos,
+                true,
+                new MemoryPlan(MemoryPlan.FULL_SIZE_BYTES).bytes(MemoryPool.RAFT_LOG_CACHE));
     }
 
     /** 1 GiB on disk, 50 000 entries behind a snapshot, and a snapshot every ten minutes. */
@@ -50,7 +56,12 @@ public record LogBudget(long bytesMax, int entriesMax, long intervalNanos, boole
     /** This budget on a disk of that size. */
     public LogBudget onDisk(long diskBytes) {
         long bytes = Math.min(bytesMax, Math.max(BYTES_MIN, diskBytes / DISK_SHARE));
-        return new LogBudget(bytes, entriesMax, intervalNanos, hasFollowers);
+        return new LogBudget(bytes, entriesMax, intervalNanos, hasFollowers, cacheBytes);
+    }
+
+    /** This budget in the heap of a node. */
+    public LogBudget in(MemoryPlan plan) {
+        return new LogBudget(bytesMax, entriesMax, intervalNanos, hasFollowers, plan.bytes(MemoryPool.RAFT_LOG_CACHE));
     }
 
     /**
@@ -62,12 +73,13 @@ public record LogBudget(long bytesMax, int entriesMax, long intervalNanos, boole
                 Math.min(bytesMax, STANDALONE_BYTES_MAX),
                 Math.min(entriesMax, STANDALONE_ENTRIES_MAX),
                 intervalNanos,
-                false);
+                false,
+                cacheBytes);
     }
 
     /** Size of one file of the log. Ratis deletes whole files only, so a small log needs small ones. */
     public long segmentBytes() {
-        return Math.min(SEGMENT_BYTES_MAX, Math.max(MIB, bytesMax / 16));
+        return Math.min(cacheBytes / 2, Math.max(MIB, bytesMax / 16));
     }
 
     /**

@@ -55,6 +55,7 @@ final class ColumnFamilies implements AutoCloseable {
     /** The first read after a range delete sorts all range deletes of the memtable, so it is flushed when it has this many. */
     private static final int RANGE_DELETES_MAX = 10_000;
 
+    private final long indexCacheBytes;
     private final DBOptions options;
     private final Cache blockCache;
     private final Filter bloomFilter;
@@ -62,6 +63,7 @@ final class ColumnFamilies implements AutoCloseable {
 
     ColumnFamilies(StoreSettings settings) {
         NativeLibrary.load();
+        indexCacheBytes = settings.indexCacheBytes();
         blockCache = new LRUCache(settings.blockCacheBytes());
         bloomFilter = new BloomFilter(BLOOM_BITS_PER_KEY);
         options = new DBOptions()
@@ -124,6 +126,10 @@ final class ColumnFamilies implements AutoCloseable {
             whole.setTablePropertiesCollectorFactory(List.of(collector));
             return new ColumnFamilyOptions(whole);
         }
+    }
+
+    long indexCacheBytes() {
+        return indexCacheBytes;
     }
 
     DBOptions options() {

@@ -76,7 +76,7 @@ final class Database implements AutoCloseable {
         }
         messages = handles.get(tables.size());
         blobs = handles.get(tables.size() + 1);
-        index = new IndexTable(rocks, handles.get(tables.size() + 2), codec, this::use);
+        index = new IndexTable(rocks, handles.get(tables.size() + 2), codec, this::use, families.indexCacheBytes());
     }
 
     /**

@@ -27,6 +27,7 @@ final class IndexTable implements IndexStore {
     private final ColumnFamilyHandle family;
     private final StorageCodec codec;
     private final Supplier<Lock> use;
+    private final long cacheBytesMax;
     private final @Nullable Snapshot snapshot;
 
     /** Has the snapshot, if there is one. */
@@ -39,7 +40,7 @@ final class IndexTable implements IndexStore {
         private final ReadOptions atMoment = new ReadOptions().setSnapshot(moment);
 
         IndexStore rows() {
-            return new IndexTable(rocks, family, codec, use, moment, atMoment);
+            return new IndexTable(rocks, family, codec, use, cacheBytesMax, moment, atMoment);
         }
 
         @Override
@@ -51,8 +52,8 @@ final class IndexTable implements IndexStore {
     }
 
     /** @param use keeps the database open until the returned lock is unlocked */
-    IndexTable(RocksDB rocks, ColumnFamilyHandle family, StorageCodec codec, Supplier<Lock> use) {
-        this(rocks, family, codec, use, null, null);
+    IndexTable(RocksDB rocks, ColumnFamilyHandle family, StorageCodec codec, Supplier<Lock> use, long cacheBytesMax) {
+        this(rocks, family, codec, use, cacheBytesMax, null, null);
     }
 
     private IndexTable(
@@ -60,14 +61,21 @@ final class IndexTable implements IndexStore {
             ColumnFamilyHandle family,
             StorageCodec codec,
             Supplier<Lock> use,
+            long cacheBytesMax,
             @Nullable Snapshot snapshot,
             @Nullable ReadOptions lookups) {
         this.rocks = rocks;
         this.family = family;
         this.codec = codec;
         this.use = use;
+        this.cacheBytesMax = cacheBytesMax;
         this.snapshot = snapshot;
         this.lookups = lookups;
+    }
+
+    @Override
+    public long cacheBytesMax() {
+        return cacheBytesMax;
     }
 
     public ColumnFamilyHandle family() {

@@ -1,6 +1,6 @@
 package io.stanchion.raftsm.transport;
 
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.raftsm.correction.FollowerSafetyGuard;
 import java.io.IOException;
@@ -23,8 +23,8 @@ import org.apache.ratis.util.Timestamp;
 
 /** Passes the requests of all connections to the server, and those of a leader through {@link FollowerSafetyGuard}. Thread-safe. */
 final class RaftRequestHandler {
-    /** The rest of the pool is for the entries that the leader has in flight. */
-    private static final long UNAPPLIED_BYTES_MAX = MemoryPool.UNAPPLIED_OR_REPUBLISHING.fixedBytes() - (8L << 20);
+    /** The part of the pool that is for the entries that the leader has in flight. */
+    private static final long IN_FLIGHT_BYTES = 8L << 20;
 
     private final RaftServer server;
     private final RequestGuard guard;
@@ -38,9 +38,10 @@ final class RaftRequestHandler {
             RequestGuard guard,
             RaftClientAsynchronousProtocol writes,
             ElectionMonitor elections,
-            LimitCounters limitCounters) {
+            MemoryPlan memory) {
         this.elections = elections;
-        this.backlog = new ApplyBackpressure(UNAPPLIED_BYTES_MAX, limitCounters);
+        this.backlog = new ApplyBackpressure(
+                memory.bytes(MemoryPool.UNAPPLIED_OR_REPUBLISHING) - IN_FLIGHT_BYTES, memory.limitCounters());
         this.server = server;
         this.guard = guard;
         this.writes = writes;

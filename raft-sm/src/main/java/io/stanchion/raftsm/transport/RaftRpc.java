@@ -130,7 +130,7 @@ final class RaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         this.entries = newLoop("raft-log", sockets);
         this.merger = new BatchMerger(this::append, System::nanoTime, this::scheduleMergeCheck);
         this.raftRequestHandler =
-                new RaftRequestHandler(server, settings.guard(), merger::submit, elections, settings.limitCounters());
+                new RaftRequestHandler(server, settings.guard(), merger::submit, elections, settings.memory());
         disk.allowCoreThreadTimeOut(true);
         this.connections = new Bootstrap()
                 .group(entries)

@@ -5,7 +5,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -28,22 +28,21 @@ public record TransportSettings(
         Optional<Security> security,
         UnaryOperator<RaftPeer> locator,
         RequestGuard guard,
-        LimitCounters limitCounters) {
+        MemoryPlan memory) {
     /** The server does not listen. Any client of an unsecured port can append to the log. */
     public static final int NO_PORT = 0;
 
     /** For peers that are at the addresses in the log. */
-    public TransportSettings(
-            String host, int port, Sockets sockets, Optional<Security> security, LimitCounters limitCounters) {
-        this(host, port, sockets, security, UnaryOperator.identity(), RequestGuard.NONE, limitCounters);
+    public TransportSettings(String host, int port, Sockets sockets, Optional<Security> security, MemoryPlan memory) {
+        this(host, port, sockets, security, UnaryOperator.identity(), RequestGuard.NONE, memory);
     }
 
     public TransportSettings with(UnaryOperator<RaftPeer> otherLocator) {
-        return new TransportSettings(host, port, sockets, security, otherLocator, guard, limitCounters);
+        return new TransportSettings(host, port, sockets, security, otherLocator, guard, memory);
     }
 
     public TransportSettings guardedBy(RequestGuard otherGuard) {
-        return new TransportSettings(host, port, sockets, security, locator, otherGuard, limitCounters);
+        return new TransportSettings(host, port, sockets, security, locator, otherGuard, memory);
     }
 
     /**

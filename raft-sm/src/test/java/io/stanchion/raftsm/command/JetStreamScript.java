@@ -42,6 +42,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.ScanMemory;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
@@ -111,7 +112,7 @@ final class JetStreamScript implements JetStreamSink {
         this.nowNanos = nowNanos;
         this.log = log;
         this.sent = sent;
-        consumers = new JetStreamConsumers(leader, term, nowNanos, this);
+        consumers = new JetStreamConsumers(leader, term, nowNanos, this, new ScanMemory(8 << 20, 160 << 20));
     }
 
     /** @param patterns separated by commas */

@@ -5,7 +5,7 @@ import static io.stanchion.testkit.Timeouts.TIMEOUT;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.command.Batch;
 import io.stanchion.proto.command.BatchReply;
 import io.stanchion.raftsm.cipher.Encryption;
@@ -98,7 +98,7 @@ final class TestNode {
         server = RaftServer.newBuilder()
                 .setParameters(NettyRpcType.use(
                         properties,
-                        new TransportSettings("127.0.0.1", port, SOCKETS, Optional.empty(), new LimitCounters())))
+                        new TransportSettings("127.0.0.1", port, SOCKETS, Optional.empty(), MemoryPlan.ofWholeHeap())))
                 .setServerId(peer.getId())
                 .setGroup(group)
                 .setStateMachine(machine)

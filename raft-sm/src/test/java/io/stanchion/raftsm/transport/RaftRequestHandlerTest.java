@@ -3,7 +3,7 @@ package io.stanchion.raftsm.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -60,7 +60,7 @@ class RaftRequestHandlerTest {
             RequestGuard.NONE,
             write -> new CompletableFuture<>(),
             new ElectionMonitor(new RaftProperties()),
-            new LimitCounters());
+            MemoryPlan.ofWholeHeap());
 
     private static <T> T played(Class<T> type, InvocationHandler part) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, part));

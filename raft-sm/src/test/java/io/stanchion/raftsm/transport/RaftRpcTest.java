@@ -11,7 +11,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
 import io.stanchion.testkit.LoopbackPorts;
 import java.io.DataInputStream;
@@ -41,7 +41,8 @@ class RaftRpcTest {
     void shouldCloseItsConnectionsThoughAnEventLoopIsBusy() throws Exception {
         int port = LoopbackPorts.free(1);
         Sockets sockets = new Sockets(NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
-        TransportSettings settings = new TransportSettings(HOST, port, sockets, Optional.empty(), new LimitCounters());
+        TransportSettings settings =
+                new TransportSettings(HOST, port, sockets, Optional.empty(), MemoryPlan.ofWholeHeap());
         RaftRpc rpc = new RaftRpc(new NettyRpcType(), ratis, settings);
         rpc.start();
         try (Socket log = new Socket(HOST, port)) {
@@ -70,7 +71,11 @@ class RaftRpcTest {
                 new NettyRpcType(),
                 ratis,
                 new TransportSettings(
-                        foreignAddress, TransportSettings.NO_PORT, sockets, Optional.empty(), new LimitCounters()));
+                        foreignAddress,
+                        TransportSettings.NO_PORT,
+                        sockets,
+                        Optional.empty(),
+                        MemoryPlan.ofWholeHeap()));
 
         assertThatCode(rpc::start).doesNotThrowAnyException();
         rpc.close();

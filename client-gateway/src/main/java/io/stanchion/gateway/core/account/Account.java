@@ -16,7 +16,7 @@ import io.stanchion.gateway.core.trace.TraceEndpoint;
 import io.stanchion.gateway.core.trace.TraceHeaders;
 import io.stanchion.gateway.core.trace.Tracer;
 import io.stanchion.gateway.core.trace.TracingServer;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import java.util.HashMap;
 import java.util.List;
@@ -64,13 +64,13 @@ public final class Account {
             ClientMemoryQuota evictableMemory,
             ClientMemoryQuota subscriptionMemory,
             TracingServer tracing,
-            LimitCounters limitCounters) {
+            MemoryPlan plan) {
         this.name = name;
         this.evictableMemory = evictableMemory;
-        this.router = new Router(onPeerBytes, newCharge(), System::nanoTime, limitCounters);
+        this.router = new Router(onPeerBytes, newCharge(), System::nanoTime, plan);
         this.subscriptions = new AccountSubscriptions(name, router, subscriptionMemory);
-        this.tracer =
-                new Tracer(name, tracing, router::publishOrQueue, this::newCharge, System::nanoTime, limitCounters);
+        this.tracer = new Tracer(
+                name, tracing, router::publishOrQueue, this::newCharge, System::nanoTime, plan.limitCounters());
         this.responderTimer = new ResponderTimer(name, tracer, newCharge(), System::nanoTime);
     }
 

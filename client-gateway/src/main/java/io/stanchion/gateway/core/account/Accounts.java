@@ -106,7 +106,7 @@ public final class Accounts {
                 return known;
             }
             Account added = new Account(
-                    name, peerInterestBytes::addAndGet, evictableMemory, subscriptionMemory, tracing, limitCounters());
+                    name, peerInterestBytes::addAndGet, evictableMemory, subscriptionMemory, tracing, memoryPlan);
             terms.values().forEach(added.router()::onNewTerm);
             listeners.forEach(listener -> listener.accept(added));
             byName.put(name, added);

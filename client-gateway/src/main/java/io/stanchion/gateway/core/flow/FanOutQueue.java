@@ -9,6 +9,7 @@ import io.stanchion.gateway.core.memory.ChunkedBuffer;
 import io.stanchion.limit.IsolatedFaults.Unit;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.thread.Threads;
 import java.util.Map;
@@ -32,13 +33,14 @@ public final class FanOutQueue {
     private static final long IDLE_SECONDS = 5;
     private static final ScheduledExecutorService THREAD = newThread();
 
-    /** Further messages are dropped. */
-    private static final long BYTES_MAX = MemoryPool.FAN_OUT.fixedBytes();
-
-    private static final long WRITABLE_BYTES_MAX = BYTES_MAX / 8;
+    /** Deliveries wait when this part of the queue is full. */
+    private static final int WRITABLE_PART = 8;
 
     /** The heap that a queued message takes besides its subject and content. */
     private static final int OVERHEAD_BYTES = 384;
+
+    /** Further messages are dropped. */
+    private final long bytesMax;
 
     private final Consumer<Message> publish;
     private final LimitCounters limitCounters;
@@ -46,9 +48,10 @@ public final class FanOutQueue {
     private final Map<Subject, Integer> queuedBySubject = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    public FanOutQueue(Consumer<Message> publish, LongSupplier nanoTime, LimitCounters limitCounters) {
+    public FanOutQueue(Consumer<Message> publish, LongSupplier nanoTime, MemoryPlan plan) {
         this.publish = publish;
-        this.limitCounters = limitCounters;
+        this.bytesMax = plan.bytes(MemoryPool.FAN_OUT);
+        this.limitCounters = plan.limitCounters();
         this.tasks = new ResumableTaskQueue(new TimeSliceScheduler(THREAD, nanoTime), Backpressure.Policy.SERVER)
                 .reportingPauses(limitCounters, "responses with many subscribers");
     }
@@ -68,7 +71,7 @@ public final class FanOutQueue {
     }
 
     public boolean isWritable() {
-        return bytes.get() < WRITABLE_BYTES_MAX;
+        return bytes.get() < bytesMax / WRITABLE_PART;
     }
 
     /** Runs a short task in the turn of this account. The caller limits the number of its tasks. */
@@ -90,7 +93,7 @@ public final class FanOutQueue {
     }
 
     public void add(Message message) {
-        if (bytes.get() >= BYTES_MAX) {
+        if (bytes.get() >= bytesMax) {
             limitCounters.record(
                     Limit.FAN_OUT_QUEUE,
                     "dropping responses and deliveries, because their subjects match too many subscriptions for this node or its links; use fewer subject={}",

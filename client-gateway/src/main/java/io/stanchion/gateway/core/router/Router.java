@@ -108,20 +108,19 @@ public final class Router implements MessageBus {
                         ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap()),
                         ClientMemoryQuota.Owner.of("", "", 0)),
                 System::nanoTime,
-                new LimitCounters());
+                MemoryPlan.ofWholeHeap());
     }
 
     /**
      * @param onPeerBytes called with the change in the memory that the interest of peers uses
      * @param replyMemory for the prefixes of routed replies
      */
-    public Router(
-            LongConsumer onPeerBytes, MemoryCharge replyMemory, LongSupplier nanoTime, LimitCounters limitCounters) {
+    public Router(LongConsumer onPeerBytes, MemoryCharge replyMemory, LongSupplier nanoTime, MemoryPlan plan) {
         this.table = new InterestTable(onPeerBytes);
         this.replies = new RoutedReplies(table, replyMemory, nanoTime);
         this.nanoTime = nanoTime;
-        this.limitCounters = limitCounters;
-        this.fanOut = new FanOutQueue(this::publishNow, nanoTime, limitCounters);
+        this.limitCounters = plan.limitCounters();
+        this.fanOut = new FanOutQueue(this::publishNow, nanoTime, plan);
         this.onClosed = table::remove;
     }
 

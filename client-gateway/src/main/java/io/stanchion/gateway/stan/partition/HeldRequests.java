@@ -1,7 +1,6 @@
 package io.stanchion.gateway.stan.partition;
 
 import io.stanchion.gateway.core.Timers;
-import io.stanchion.memory.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -10,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests that wait for their session, in one queue for each client ID, so that other clients do not wait. Limited in bytes. Thread-safe. */
 final class HeldRequests {
-    static final long BYTES_MAX = MemoryPool.HELD_REQUESTS.fixedBytes();
-
     /** The heap that a request takes besides its payload, including its reply subject. */
     private static final int REQUEST_BYTES = 768;
 
@@ -32,6 +29,7 @@ final class HeldRequests {
     }
 
     private final Timers timers;
+    private final long bytesMax;
 
     // Changed under the lock of this object. A request stays in its queue until it is released, so that no later one
     // overtakes it.
@@ -39,7 +37,8 @@ final class HeldRequests {
     private long bytes;
     private boolean isClosed;
 
-    HeldRequests(Timers timers) {
+    HeldRequests(Timers timers, long bytesMax) {
+        this.bytesMax = bytesMax;
         this.timers = timers;
     }
 
@@ -115,7 +114,7 @@ final class HeldRequests {
 
     /** The last request may exceed the limit, so that a message of any size can wait. */
     private synchronized boolean tryCharge(long added) {
-        if (isClosed || bytes >= BYTES_MAX) {
+        if (isClosed || bytes >= bytesMax) {
             return false;
         }
         bytes += added + REQUEST_BYTES;

@@ -10,6 +10,7 @@ import io.stanchion.gateway.stan.StanContext;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.gateway.stan.StanService;
 import io.stanchion.gateway.stan.StanSubjects;
+import io.stanchion.memory.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
@@ -56,7 +57,7 @@ public final class Partition {
     public StanService newService(StanSubjects subjects, StanContext context, StanCounters counters) {
         PartitionSessionSync lookup =
                 new PartitionSessionSync(subjects, context.bus(), context.requests(), sessions, isPersistent);
-        HeldRequests held = new HeldRequests(context.timers());
+        HeldRequests held = new HeldRequests(context.timers(), context.memory().bytes(MemoryPool.HELD_REQUESTS));
         RecentSessions view = new RecentSessions(subjects.account(), context.sessions());
         SessionAwaitingLog gate = new SessionAwaitingLog(context, view, sessions, lookup, held);
         return new StanService(

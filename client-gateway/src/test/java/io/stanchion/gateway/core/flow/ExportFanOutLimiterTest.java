@@ -10,7 +10,7 @@ import io.stanchion.gateway.core.ImporterResubscribeLimit;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionOwner;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -177,7 +177,7 @@ class ExportFanOutLimiterTest {
                     published.countDown();
                 },
                 () -> nanos,
-                new LimitCounters());
+                MemoryPlan.ofWholeHeap());
 
         for (int i = 0; i < messages; i++) {
             queue.add(new Message(Subject.of("news"), null, 0, Unpooled.EMPTY_BUFFER));

@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.Subject;
 import io.stanchion.gateway.core.SubscriptionHandle;
 import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.flow.FanOutQueue;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,8 +85,8 @@ class FanOutQueueTest {
         SendWindows.Window window = new SendWindows(64L * windowBytes, windowBytes, () -> false)
                 .of("eve")
                 .plain();
-        FanOutQueue congested = new FanOutQueue(message -> {}, () -> 0, new LimitCounters());
-        FanOutQueue other = new FanOutQueue(message -> {}, () -> 0, new LimitCounters());
+        FanOutQueue congested = new FanOutQueue(message -> {}, () -> 0, MemoryPlan.ofWholeHeap());
+        FanOutQueue other = new FanOutQueue(message -> {}, () -> 0, MemoryPlan.ofWholeHeap());
 
         congested.execute(() -> window.add(windowBytes));
         congested.execute(() -> received.add("congested"));

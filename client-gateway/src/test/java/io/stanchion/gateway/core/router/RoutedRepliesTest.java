@@ -10,7 +10,6 @@ import io.stanchion.gateway.core.account.Account;
 import io.stanchion.gateway.core.account.Accounts;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota;
 import io.stanchion.gateway.core.memory.MemoryCharge;
-import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.proto.Login;
 import java.util.ArrayList;
@@ -51,7 +50,7 @@ class RoutedRepliesTest {
     void shouldUsePrefixesForTwoSeconds() {
         ClientMemoryQuota memory = ClientMemoryQuota.forEvictableEntries(MemoryPlan.ofWholeHeap());
         MemoryCharge charge = new MemoryCharge(memory, ClientMemoryQuota.Owner.of("", "", 0));
-        Router timed = new Router(bytes -> {}, charge, () -> nowNanos, new LimitCounters());
+        Router timed = new Router(bytes -> {}, charge, () -> nowNanos, MemoryPlan.ofWholeHeap());
         timed.acceptRoutedReplies(OWN);
         RecordingLink far = new RecordingLink(account, HopKind.SUPER_CLUSTER, "");
         RouterLink link = new RouterLink(timed, HopKind.SUPER_CLUSTER, "", Login.ANONYMOUS, far);

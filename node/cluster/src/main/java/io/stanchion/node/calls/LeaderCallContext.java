@@ -2,6 +2,7 @@ package io.stanchion.node.calls;
 
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.MeshConnection;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -27,7 +28,11 @@ public record LeaderCallContext(
         Runnable announceCommit,
         Timers timers,
         LongSupplier nanoTime,
-        LimitCounters limitCounters) {
+        MemoryPlan memory) {
+
+    public LimitCounters limitCounters() {
+        return memory.limitCounters();
+    }
 
     /** Whether a node reads its frames: this node, or a peer that is neither silent nor far behind. */
     boolean isWritable(String node) {

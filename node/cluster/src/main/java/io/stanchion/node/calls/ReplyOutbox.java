@@ -30,9 +30,6 @@ final class ReplyOutbox {
 
     private static final int FRAME_BYTES_MAX = 256 << 10;
 
-    /** More than the queries that wait for room can add. Parts do not count, because one message may be larger. */
-    static final long BACKLOG_BYTES_MAX = MemoryPool.REPLY_OUTBOX.fixedBytes() / 2;
-
     private static final int SPARED_BYTES_MAX = 64 << 10;
     private static final int SHORT_REPLY_BYTES_MAX = 4 << 10;
 
@@ -43,6 +40,9 @@ final class ReplyOutbox {
 
     /** A link that is replaced drops its tasks. So a drain that has not finished after this time is scheduled again. */
     private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** More than the queries that wait for room can add. Parts do not count, because one message may be larger. */
+    private final long backlogBytesMax;
 
     private final LeaderCallContext context;
     private final String gateway;
@@ -74,6 +74,7 @@ final class ReplyOutbox {
     ReplyOutbox(LeaderCallContext context, String gateway) {
         this.context = context;
         this.gateway = gateway;
+        this.backlogBytesMax = context.memory().bytes(MemoryPool.REPLY_OUTBOX) / 2;
     }
 
     /** Whether more queries of an account at this gateway should be answered now. */
@@ -94,8 +95,8 @@ final class ReplyOutbox {
         long backlog = backlogBytesFor(request.getAccount());
         // The gateway limits its pulls and streaming acks, and waits for their replies without a timeout.
         boolean isDropped =
-                backlog > 2 * BACKLOG_BYTES_MAX && !request.getConsumer().hasPull() && !request.hasStanAcks();
-        boolean isRefused = backlog > BACKLOG_BYTES_MAX && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;
+                backlog > 2 * backlogBytesMax && !request.getConsumer().hasPull() && !request.hasStanAcks();
+        boolean isRefused = backlog > backlogBytesMax && reply.getSerializedSize() > SHORT_REPLY_BYTES_MAX;
         if (isDropped || isRefused) {
             context.limitCounters()
                     .record(

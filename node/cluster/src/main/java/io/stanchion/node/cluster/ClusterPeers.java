@@ -101,7 +101,7 @@ public final class ClusterPeers
                 channels,
                 announcing,
                 new Listeners(),
-                MeshSettings.defaults(config.accounts().streaming()));
+                MeshSettings.of(config.memory(), config.accounts().streaming()));
     }
 
     private static List<PeerAddress> addresses(Collection<GroupMember> peers) {

@@ -60,7 +60,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
         this.timers = endpoint.context().timers();
         this.prefetchBuffers = new PrefetchBuffers(clients, forwarded, System::nanoTime);
         this.uncommitted =
-                new UncommittedAcks(this, prefetchBuffers, endpoint.context().limitCounters());
+                new UncommittedAcks(this, prefetchBuffers, endpoint.context().memory());
     }
 
     /** Receives the acks of this node's clients. */

@@ -4,6 +4,7 @@ import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.command.StartDeliveryProto;
@@ -151,7 +152,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
         DeadLetters deadLetters = new DeadLetters(term.number(), () -> rules, dispatchers, proposer, mailbox, context);
         this.isPending = dispatchers::isPending;
         this.reports = new DeliveryProgressProposer(dispatchers, deadLetters, proposer, clocks);
-        this.prefetcher = new Prefetcher(term.number(), context.acks());
+        this.prefetcher =
+                new Prefetcher(term.number(), context.acks(), context.memory().bytes(MemoryPool.PREFETCH));
         this.ackDeadlines = new MemberTimers(tasks, this);
         this.inboxes = new SubscriberReconnectMonitor(clocks, tasks, prefetcher, ackDeadlines::isArmed);
         this.loop = new SendLoop(term, context, mailbox, mayDeliver);
@@ -176,7 +178,8 @@ final class Deliveries implements DeliverySink, MemberTimers.Listener, Subscribe
                         clocks,
                         mailbox,
                         tasks,
-                        command -> proposer.propose(command, reply -> {})));
+                        command -> proposer.propose(command, reply -> {})),
+                context.memory());
     }
 
     /** Handles an effect of an applied entry. Returns false for effects that do not concern only deliveries. */

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.stanchion.fair.FairExecutor;
 import io.stanchion.gateway.core.Subject;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.LargeMessageReference;
 import io.stanchion.proto.command.CommandProto;
 import io.stanchion.proto.jetstream.Advisory;
@@ -18,6 +20,7 @@ import io.stanchion.raftsm.delivery.jetstream.JetStreamConsumers;
 import io.stanchion.raftsm.delivery.jetstream.JetStreamSink;
 import io.stanchion.raftsm.delivery.jetstream.KeyScan;
 import io.stanchion.raftsm.delivery.jetstream.OutgoingMessage;
+import io.stanchion.raftsm.delivery.jetstream.ScanMemory;
 import io.stanchion.raftsm.delivery.jetstream.ScanRequest;
 import io.stanchion.raftsm.delivery.jetstream.ScanResult;
 import io.stanchion.raftsm.delivery.jetstream.StatusMessage;
@@ -81,13 +84,16 @@ final class JetStreamDeliveries implements JetStreamSink, SendLoop.Sender, Membe
             TimeSlicedQueue<Runnable> tasks,
             Consumer<CommandProto> propose) {}
 
-    JetStreamDeliveries(SendLoop loop, JetStreamDeliveryContext context, Leader leader) {
+    JetStreamDeliveries(SendLoop loop, JetStreamDeliveryContext context, Leader leader, MemoryPlan plan) {
         this.loop = loop;
         this.context = context;
         this.leader = leader;
         reader = leader.reader;
         isolation = leader.dispatchers.isolation();
-        consumers = new JetStreamConsumers(leader.dispatchers, loop.term().number(), leader.clocks::logNanos, this);
+        ScanMemory memory =
+                new ScanMemory(plan.bytes(MemoryPool.MATCH_LISTS), plan.bytes(MemoryPool.CHANGES_DURING_SCANS));
+        consumers =
+                new JetStreamConsumers(leader.dispatchers, loop.term().number(), leader.clocks::logNanos, this, memory);
         scans = new ConsumerScanScheduler(
                 scanThreads, leader.mailbox, leader.clocks::monotonicNanos, isolation::suspend);
         encoder = new JetStreamEncoder(loop, context.routers(), consumers, isolation);

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.stanchion.gateway.core.memory.ClientMemoryQuota.Owner;
 import io.stanchion.gateway.core.memory.MemoryLedger;
 import io.stanchion.memory.FairShare;
-import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.AuthorizedRecipient;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.peer.PrefetchFrame;
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * and the next one half of the rest. A subscriber without room receives each message from the leader.
  */
 final class Prefetcher {
-    /** The limit for all buffers of the cluster together, and so for each node. */
-    static final long BYTES_MAX = MemoryPool.PREFETCH.fixedBytes();
-
     static final int FRAME_BYTES_MAX = 64 << 10;
 
     /** The heap that a buffered message needs beside its content. */
@@ -40,6 +36,7 @@ final class Prefetcher {
     private static final FairShare USER_SHARE = new FairShare(1);
 
     private final long term;
+    private final long bytesMax;
     private final DeliveryGateways gateways;
     private final MemoryLedger taken = new MemoryLedger();
     private long lastNumber;
@@ -71,8 +68,12 @@ final class Prefetcher {
     /** Some messages of a buffer. */
     record Held(long first, int messages, int bytes) {}
 
-    /** @param term of this leader */
-    Prefetcher(long term, DeliveryGateways gateways) {
+    /**
+     * @param term of this leader
+     * @param bytesMax the limit for all buffers of the cluster together, and so for each node
+     */
+    Prefetcher(long term, DeliveryGateways gateways, long bytesMax) {
+        this.bytesMax = bytesMax;
         this.term = term;
         this.gateways = gateways;
     }
@@ -105,7 +106,7 @@ final class Prefetcher {
     }
 
     private boolean hasRoom(Owner user) {
-        return USER_SHARE.availableBytes(taken.ofUser(user), BYTES_MAX - taken.total()) > 0;
+        return USER_SHARE.availableBytes(taken.ofUser(user), bytesMax - taken.total()) > 0;
     }
 
     /** Passes on the report that came with these acks, if there is one. */

@@ -7,6 +7,7 @@ import io.stanchion.gateway.service.AckSink;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.FairShare;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.jetstream.StanAcks;
@@ -26,15 +27,6 @@ import java.util.function.Predicate;
  * read all that its clients have sent. Acks that arrive before the call is sent join it. Applying an ack twice does no harm. Thread-safe.
  */
 public final class UncommittedAcks implements AckSink, AutoCloseable {
-    /**
-     * While the kept calls take more heap, further acks are {@link #OPEN_BYTES_MAX limited}, and merged until the next poll. They are not held back
-     * longer, because the kept calls may wait for the turns of one account only.
-     */
-    static final int KEPT_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() / 2;
-
-    /** For the acks that are in no call yet, and those beyond {@link #KEPT_BYTES_MAX}. They fit into one frame. */
-    static final int OPEN_BYTES_MAX = MemoryPool.UNCOMMITTED_ACKS.fixedBytes() - KEPT_BYTES_MAX;
-
     private static final FairShare USER_SHARE = new FairShare(3);
 
     /** In the worst case, each ack becomes a range of its own. */
@@ -45,6 +37,15 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
 
     /** The heap that a kept call takes besides its acks. */
     private static final int CALL_BYTES = 512;
+
+    /**
+     * While the kept calls take more heap, further acks are {@link #openBytesMax limited}, and merged until the next poll. They are not held back
+     * longer, because the kept calls may wait for the turns of one account only.
+     */
+    private final long keptBytesMax;
+
+    /** For the acks that are in no call yet, and those beyond {@link #keptBytesMax}. They fit into one frame. */
+    private final long openBytesMax;
 
     private final LeaderPath path;
     private final LimitCounters limitCounters;
@@ -60,7 +61,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private boolean isFlushing;
     private boolean isFlushPlanned;
 
-    /** Whether the next flush ignores {@link #KEPT_BYTES_MAX}. */
+    /** Whether the next flush ignores {@link #keptBytesMax}. */
     private boolean isDue;
 
     /** The path to the current leader. */
@@ -81,9 +82,11 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         void flush();
     }
 
-    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers, LimitCounters limitCounters) {
+    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers, MemoryPlan plan) {
         this.path = path;
-        this.limitCounters = limitCounters;
+        this.limitCounters = plan.limitCounters();
+        this.keptBytesMax = plan.bytes(MemoryPool.UNCOMMITTED_ACKS) / 2;
+        this.openBytesMax = keptBytesMax;
         this.prefetchBuffers = prefetchBuffers;
     }
 
@@ -95,7 +98,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private void sendAnswered(String ackInbox) {
         lock.lock();
         try {
-            if (keptBytes < KEPT_BYTES_MAX) { // otherwise the leader learns it from the log
+            if (keptBytes < keptBytesMax) { // otherwise the leader learns it from the log
                 enqueue(StanAcks.newBuilder().setAnswered(ackInbox).build());
             }
         } finally {
@@ -152,7 +155,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     private boolean tryTake(String user, long bytes) {
         Owner owner = Owner.of("", user, 0);
         long held = user.isEmpty() ? 0 : taken.ofUser(owner) + bytes;
-        boolean isAllowed = USER_SHARE.allows(held, OPEN_BYTES_MAX - taken.total() - bytes);
+        boolean isAllowed = USER_SHARE.allows(held, openBytesMax - taken.total() - bytes);
         if (isAllowed) {
             taken.add(owner, bytes);
         }
@@ -243,7 +246,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         lock.lock();
         try {
             isFlushing = false;
-            if (!open.isEmpty() && (keptBytes < KEPT_BYTES_MAX || isDue)) {
+            if (!open.isEmpty() && (keptBytes < keptBytesMax || isDue)) {
                 enqueueOpen(0);
             }
             isDue = false;
@@ -257,7 +260,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         StanAcks.Builder acks = StanAcks.newBuilder().setAnswersTerm(answersTerm);
         open.values().forEach(fold -> acks.addAcks(fold.toProto()));
         open = new HashMap<>();
-        if (keptBytes < KEPT_BYTES_MAX) {
+        if (keptBytes < keptBytesMax) {
             taken.clear();
         }
         enqueue(acks.build());
@@ -294,7 +297,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
         try {
             kept.remove(acks);
             keptBytes -= heapBytes(acks);
-            if (open.isEmpty() && keptBytes < KEPT_BYTES_MAX) {
+            if (open.isEmpty() && keptBytes < keptBytesMax) {
                 taken.clear();
             }
         } finally {

@@ -1,5 +1,6 @@
 package io.stanchion.node.peer;
 
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 
 /**
@@ -12,6 +13,11 @@ import io.stanchion.memory.MemoryPool;
 public record MeshSettings(long queuedBytesMax, long stalledMillisMax, String homeAccount) {
     /** The defaults of {@code max_pending} and {@code write_deadline}, which nats-server applies to its routes. */
     public static MeshSettings defaults(String homeAccount) {
-        return new MeshSettings(MemoryPool.MESH_QUEUE.fixedBytes(), 10_000, homeAccount);
+        return of(new MemoryPlan(MemoryPlan.FULL_SIZE_BYTES), homeAccount);
+    }
+
+    /** The defaults, with a shorter queue in a small heap. */
+    public static MeshSettings of(MemoryPlan plan, String homeAccount) {
+        return new MeshSettings(plan.bytes(MemoryPool.MESH_QUEUE), 10_000, homeAccount);
     }
 }

@@ -18,6 +18,7 @@ import io.stanchion.gateway.security.tls.TlsErrors;
 import io.stanchion.gateway.security.tls.TlsIdentity;
 import io.stanchion.limit.LimitCounters;
 import io.stanchion.limit.RateLimitedLogger;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.raftsm.transport.TransportSettings;
 import io.stanchion.raftsm.transport.TransportSettings.Security;
 import io.stanchion.raftsm.transport.TransportSettings.Sockets;
@@ -195,10 +196,10 @@ public final class PeerTls {
     }
 
     /** For the Raft port: the security of the peer port, and the kind of sockets that clients get. */
-    public TransportSettings forRaft(String host, int port, LimitCounters limitCounters) {
+    public TransportSettings forRaft(String host, int port, MemoryPlan memory) {
         NettySocketTransport transport = NettySocketTransport.best();
         Sockets sockets = new Sockets(transport.newIoHandlers(), transport.serverSocket(), transport.socket());
-        return new TransportSettings(host, port, sockets, raftSecurity(limitCounters), limitCounters);
+        return new TransportSettings(host, port, sockets, raftSecurity(memory.limitCounters()), memory);
     }
 
     private Optional<Security> raftSecurity(LimitCounters limitCounters) {

@@ -2,7 +2,7 @@ package io.stanchion.node.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.storage.CorruptDataException;
@@ -68,7 +68,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
     public static final long SILENT_MILLIS = 1_000;
 
     private final RaftSettings settings;
-    private final LimitCounters limitCounters;
+    private final MemoryPlan memory;
     private final DataDirectory data;
     private final StanchionStateMachine machine;
     private final Function<String, NodeStats> peerStats;
@@ -94,11 +94,11 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
             StanchionStateMachine machine,
             Function<String, NodeStats> stats,
             PeerTls tls,
-            LimitCounters limitCounters) {
+            MemoryPlan memory) {
         this.settings = settings;
         this.peerStats = stats;
         this.tls = tls;
-        this.limitCounters = limitCounters;
+        this.memory = memory;
         this.data = data;
         this.machine = machine;
         this.readiness = new ReplicaReadiness(machine::appliedIndex);
@@ -121,7 +121,7 @@ public final class RaftNode implements BatchSubmitter, AutoCloseable {
                         .toList()
                 : List.of();
         RaftProperties properties = RatisProperties.of(settings, machine.logBudget(), data.raft());
-        TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort(), limitCounters)
+        TransportSettings transport = tls.forRaft(settings.bindHost(), settings.listenPort(), memory)
                 .guardedBy(new LostCommitGuard(data.marks(), data.refusedCommands(), onLoss));
         if (settings.isLasting()) {
             data.log().storeMarks();

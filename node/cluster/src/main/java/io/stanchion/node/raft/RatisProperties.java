@@ -1,6 +1,5 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.raftsm.ratis.LogBudget;
 import java.io.File;
@@ -27,16 +26,13 @@ final class RatisProperties {
     /** Zeros that are added to the open segment at a time. The fsync of the entry that causes this waits for them. */
     private static final long PREALLOCATED_BYTES_MAX = 1 << 20;
 
-    /** For complete segments. The open segment has the other half of the pool. */
-    private static final long CACHED_BYTES = MemoryPool.RAFT_LOG_CACHE.fixedBytes() / 2;
-
     private RatisProperties() {}
 
     static RaftProperties of(RaftSettings settings, LogBudget budget, Path storage) {
         RaftProperties properties = withStorage(storage);
         elections(properties, settings);
         log(properties, settings.isLasting());
-        segments(properties, budget.segmentBytes());
+        segments(properties, budget);
         snapshots(properties);
         limits(properties);
         return properties;
@@ -84,10 +80,11 @@ final class RatisProperties {
      * Entries of cached segments are on the heap: those of the open segment, and of some complete ones. When there are more, Ratis drops segments
      * that are applied and were sent to all followers. What a slow follower needs later is read from the disk again.
      */
-    private static void segments(RaftProperties properties, long segmentBytes) {
+    private static void segments(RaftProperties properties, LogBudget budget) {
+        long segmentBytes = budget.segmentBytes();
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES_MAX)));
-        long complete = Math.max(1, CACHED_BYTES / segmentBytes);
+        long complete = Math.max(1, budget.cacheBytes() / 2 / segmentBytes); // the open segment has the other half
         Log.setSegmentCacheNumMax(properties, Math.toIntExact(complete));
         // The open segment counts too, and one may be a little larger than planned.
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf((complete + 2) * segmentBytes));

@@ -1,6 +1,6 @@
 package io.stanchion.node.raft;
 
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.NodeStats;
 import io.stanchion.node.peer.PeerTls;
 import io.stanchion.node.storage.DataDirectory;
@@ -63,8 +63,13 @@ public final class RestoredLogCreator {
                 },
                 () -> false,
                 () -> {}));
-        try (RaftNode raft =
-                new RaftNode(settings, data, machine, nodeId -> NodeStats.UNKNOWN, tls, new LimitCounters())) {
+        try (RaftNode raft = new RaftNode(
+                settings,
+                data,
+                machine,
+                nodeId -> NodeStats.UNKNOWN,
+                tls,
+                new MemoryPlan(MemoryPlan.FULL_SIZE_BYTES))) {
             raft.start(true, loss -> listener.onFault(String.valueOf(loss.getMessage()), loss));
             long deadline = System.nanoTime() + TIMEOUT_NANOS;
             while (!raft.isLeaderReady() || !raft.isGroupCommitted() || raft.appliedIndex() <= end.index()) {

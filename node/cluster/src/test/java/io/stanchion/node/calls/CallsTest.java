@@ -7,7 +7,8 @@ import io.stanchion.fair.QueryBacklog;
 import io.stanchion.gateway.core.Timers;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.limit.Limit;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.peer.MeshConnection;
 import io.stanchion.proto.jetstream.CatalogBarrier;
 import io.stanchion.proto.jetstream.ConsumerReply;
@@ -124,7 +125,7 @@ class CallsTest {
                     () -> announcedCommits++,
                     manual,
                     () -> nowMillis * 1_000_000,
-                    new LimitCounters());
+                    MemoryPlan.ofWholeHeap());
             this.endpoint = new LeaderCallEndpoint(context, this::onStanAcks, 10_000, 1);
             this.server = endpoint.server();
             this.forwarder = endpoint.forwarder();
@@ -363,7 +364,7 @@ class CallsTest {
 
         assertThat(b.receivedReplies).hasSizeBetween(1_000, 100_000);
         assertThat(b.receivedReplies.stream().filter(reply -> reply.getReply().hasRead()))
-                .hasSize((int) (ReplyOutbox.BACKLOG_BYTES_MAX / replyBytes));
+                .hasSize((int) (MemoryPlan.ofWholeHeap().bytes(MemoryPool.REPLY_OUTBOX) / 2 / replyBytes));
         assertThat(a.context.limitCounters().count(Limit.LEADER_REPLIES)).isPositive();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.config.ElectionTimeouts;
 import io.stanchion.node.config.ScrubConfig;
 import io.stanchion.node.peer.NodeStats;
@@ -120,7 +121,7 @@ final class TestMember implements RoleListener, VoterAdmission.Peers, GroupRole,
                 machine,
                 other -> peerStats.getOrDefault(other, CAUGHT_UP),
                 PeerTls.OFF,
-                new LimitCounters());
+                MemoryPlan.ofWholeHeap());
         log = new BatchingProposer(
                 id, data, BatchSettings.DEFAULTS, raft, System::nanoTime, this::onFault, new LimitCounters());
         running = true;

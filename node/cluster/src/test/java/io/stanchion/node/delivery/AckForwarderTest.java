@@ -9,7 +9,7 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.NextHop;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.LeaderCallEndpoint;
 import io.stanchion.node.calls.LeaderCallTransport;
@@ -60,7 +60,7 @@ class AckForwarderTest implements MeshFrameSender, LeaderCallTransport {
                 return () -> {};
             },
             () -> 0,
-            new LimitCounters());
+            MemoryPlan.ofWholeHeap());
     private final AckForwarder forwarder = new AckForwarder(
             new LeaderCallEndpoint(context, (gateway, acks, onCommitted) -> false, 0, 1),
             this,

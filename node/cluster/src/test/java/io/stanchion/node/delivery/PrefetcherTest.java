@@ -11,11 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PrefetcherTest {
+    private static final long BYTES_MAX = 32 << 20;
     private static final ByteString FULL_FRAME =
             ByteString.copyFrom(new byte[Prefetcher.FRAME_BYTES_MAX - Prefetcher.MESSAGE_OVERHEAD_BYTES]);
 
     private final LeaderFixture leader = new LeaderFixture();
-    private final Prefetcher prefetcher = new Prefetcher(LeaderFixture.TERM, leader);
+    private final Prefetcher prefetcher = new Prefetcher(LeaderFixture.TERM, leader, BYTES_MAX);
     private final List<Prefetcher.Buffer> opened = new ArrayList<>();
     private final List<String> reports = new ArrayList<>();
 
@@ -72,11 +73,11 @@ class PrefetcherTest {
 
     @Test
     void shouldLeaveRoomForOtherUsers() {
-        assertThat(takeAll("alice")).isEqualTo(Prefetcher.BYTES_MAX / 2);
-        assertThat(takeAll("bob")).isEqualTo(Prefetcher.BYTES_MAX / 4);
+        assertThat(takeAll("alice")).isEqualTo(BYTES_MAX / 2);
+        assertThat(takeAll("bob")).isEqualTo(BYTES_MAX / 4);
         assertThat(opened.get(0).mayGrow()).isFalse();
 
         opened.forEach(Prefetcher.Buffer::close);
-        assertThat(takeAll("bob")).isEqualTo(Prefetcher.BYTES_MAX / 2);
+        assertThat(takeAll("bob")).isEqualTo(BYTES_MAX / 2);
     }
 }

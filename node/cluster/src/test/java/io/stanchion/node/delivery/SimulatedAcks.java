@@ -2,7 +2,7 @@ package io.stanchion.node.delivery;
 
 import io.stanchion.gateway.core.Term;
 import io.stanchion.gateway.core.router.Router;
-import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.proto.peer.PrefetchFrame;
 import java.util.function.LongSupplier;
@@ -19,7 +19,7 @@ public final class SimulatedAcks {
     public SimulatedAcks(Router router, UncommittedAcks.LeaderPath path, LongSupplier nanoTime) {
         this.router = router;
         this.prefetchBuffers = new PrefetchBuffers(account -> router, new ForwardedDeliveries("a", () -> 0), nanoTime);
-        this.book = new UncommittedAcks(path, prefetchBuffers, new LimitCounters());
+        this.book = new UncommittedAcks(path, prefetchBuffers, MemoryPlan.ofWholeHeap());
     }
 
     public UncommittedAcks book() {

@@ -14,7 +14,6 @@ import io.stanchion.gateway.core.router.Peer;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.gateway.stan.StanCounters;
 import io.stanchion.limit.IsolatedFaults.Unit;
-import io.stanchion.limit.LimitCounters;
 import io.stanchion.memory.MemoryPlan;
 import io.stanchion.node.calls.LeaderCallContext;
 import io.stanchion.node.calls.LeaderCallEndpoint;
@@ -283,7 +282,7 @@ final class SimulatedCluster implements DeliveryGateways {
                     () -> {},
                     this,
                     () -> now,
-                    new LimitCounters());
+                    MemoryPlan.ofWholeHeap());
             return new LeaderCallEndpoint(context, this::onAcks, 0, now);
         }
 

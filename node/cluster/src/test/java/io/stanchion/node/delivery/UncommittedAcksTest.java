@@ -9,6 +9,8 @@ import io.stanchion.gateway.core.SubscriptionScope;
 import io.stanchion.gateway.core.router.Router;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import io.stanchion.node.peer.ForwardedDeliveries;
 import io.stanchion.proto.command.AckProto;
 import io.stanchion.proto.jetstream.StanAcks;
@@ -20,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class UncommittedAcksTest {
+    private static final int HALF_POOL_BYTES = (int) MemoryPlan.ofWholeHeap().bytes(MemoryPool.UNCOMMITTED_ACKS) / 2;
+
     private static final String INBOX = "_INBOX.stan-ack-c.s1";
 
     private final List<Runnable> tasks = new ArrayList<>();
@@ -31,7 +35,8 @@ class UncommittedAcksTest {
     private final Router router = new Router();
     private final PrefetchBuffers prefetchBuffers =
             new PrefetchBuffers(account -> router, new ForwardedDeliveries("a", () -> 0), () -> 0);
-    private final LimitCounters limitCounters = new LimitCounters();
+    private final MemoryPlan plan = MemoryPlan.ofWholeHeap();
+    private final LimitCounters limitCounters = plan.limitCounters();
     private final UncommittedAcks book = new UncommittedAcks(
             new UncommittedAcks.LeaderPath() {
                 @Override
@@ -57,7 +62,7 @@ class UncommittedAcksTest {
                 }
             },
             prefetchBuffers,
-            limitCounters);
+            plan);
 
     private void runTasks() {
         List<Runnable> due = List.copyOf(tasks);
@@ -95,7 +100,7 @@ class UncommittedAcksTest {
             runTasks();
         }
         int frames = sent.size();
-        assertThat(frames).isLessThan(UncommittedAcks.KEPT_BYTES_MAX / 256);
+        assertThat(frames).isLessThan(HALF_POOL_BYTES / 256);
 
         commits.forEach(Runnable::run);
         book.poll();
@@ -188,7 +193,7 @@ class UncommittedAcksTest {
 
         assertThat(book.uncommitted(INBOX).getRangesList()).containsExactly(1L, 1L);
         book.answerNewLeader(2);
-        assertThat(sent.get(0).getSerializedSize()).isLessThan(UncommittedAcks.OPEN_BYTES_MAX);
+        assertThat(sent.get(0).getSerializedSize()).isLessThan(HALF_POOL_BYTES);
         assertThat(limitCounters.count(Limit.UNCOMMITTED_ACKS)).isPositive();
     }
 
@@ -203,7 +208,7 @@ class UncommittedAcksTest {
 
         assertThat(sent.get(0).getAcks(0).getRangesCount())
                 .as("two numbers for each ack")
-                .isBetween(2 * 250_000, UncommittedAcks.OPEN_BYTES_MAX / Long.BYTES);
+                .isBetween(2 * 250_000, HALF_POOL_BYTES / Long.BYTES);
     }
 
     @Test
@@ -213,7 +218,7 @@ class UncommittedAcksTest {
         for (int i = 0; i < 2_000; i++) {
             book.ack(i + "x".repeat(4_000), 1, "eve");
         }
-        for (int i = 1; i <= UncommittedAcks.OPEN_BYTES_MAX / Long.BYTES; i++) {
+        for (int i = 1; i <= HALF_POOL_BYTES / Long.BYTES; i++) {
             book.ack("flood", i, "eve");
         }
 

@@ -90,7 +90,7 @@ public record StreamingConfig(
      * @param batchBytesMax maximum size of one entry
      * @param batchCommandsMax maximum number of commands in one entry
      * @param batchesInFlightMax maximum number of batches sent but not answered
-     * @param parkedBytesMax maximum bytes waiting to be sent
+     * @param parkedBytesMax maximum bytes waiting to be sent; 0 for a default that follows the heap
      * @param diskBytes size limit of the Raft log, which is purged up to a snapshot to stay below it
      */
     public record LogBudget(

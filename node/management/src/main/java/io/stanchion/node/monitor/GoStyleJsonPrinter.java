@@ -32,7 +32,7 @@ public final class GoStyleJsonPrinter {
                     MonitorResponse.BAD_REQUEST,
                     "text/plain",
                     "this page would be larger than " + (text.bytesMax() >> 20)
-                            + " MB; ask for a part with limit and offset, leave out subs, or raise STANCHION_HEAP above 2g\n");
+                            + " MB; ask for a part with limit and offset, leave out subs, or raise STANCHION_HEAP\n");
         }
     }
 

@@ -2,6 +2,7 @@ package io.stanchion.node.monitor;
 
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 
 /**
@@ -10,19 +11,20 @@ import io.stanchion.memory.MemoryPool;
  */
 final class HttpRequestMemoryQuota {
     static final long RESERVED_BYTES = 32 << 10;
-    static final long SHARED_BYTES = MemoryPool.HTTP_REQUESTS.fixedBytes();
 
+    private final long sharedBytesMax;
     private final LimitCounters limitCounters;
     private long takenBytes;
 
-    HttpRequestMemoryQuota(LimitCounters limitCounters) {
-        this.limitCounters = limitCounters;
+    HttpRequestMemoryQuota(MemoryPlan plan) {
+        this.sharedBytesMax = plan.bytes(MemoryPool.HTTP_REQUESTS);
+        this.limitCounters = plan.limitCounters();
     }
 
     /** Raises the charge of one connection. Returns false, and changes nothing, if the shared budget is too small for that. */
     boolean tryRaise(long fromBytes, long toBytes) {
         long after = takenBytes + shared(toBytes) - shared(fromBytes);
-        if (after > SHARED_BYTES) {
+        if (after > sharedBytesMax) {
             limitCounters.record(Limit.HTTP_MEMORY, "refused a large request to the monitoring port");
             return false;
         }

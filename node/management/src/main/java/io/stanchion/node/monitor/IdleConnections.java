@@ -3,6 +3,7 @@ package io.stanchion.node.monitor;
 import io.netty.channel.ChannelHandlerContext;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import io.stanchion.memory.MemoryPool;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,11 +16,11 @@ import java.util.Set;
  * connection then. Owned by the event loop of the monitoring port.
  */
 final class IdleConnections {
-    /** Limit for all answers that clients have not read yet. A single answer may be larger. */
-    static final int ANSWER_BYTES_MAX = MemoryPool.HTTP_RESPONSES.fixedBytes();
-
     /** Answers up to this size are not counted, so that a probe never aborts a download. The limit of connections bounds their memory. */
     static final int SMALL_ANSWER_BYTES_MAX = 16 << 10;
+
+    /** Limit for all answers that clients have not read yet. A single answer may be larger. */
+    private final long answerBytesMax;
 
     /** In the order in which the server began to wait. */
     private final Set<ChannelHandlerContext> waiting = new LinkedHashSet<>();
@@ -31,8 +32,9 @@ final class IdleConnections {
 
     private long answerBytes;
 
-    IdleConnections(LimitCounters limitCounters) {
-        this.limitCounters = limitCounters;
+    IdleConnections(MemoryPlan plan) {
+        this.answerBytesMax = plan.bytes(MemoryPool.HTTP_RESPONSES);
+        this.limitCounters = plan.limitCounters();
     }
 
     void begin(ChannelHandlerContext connection) {
@@ -56,7 +58,7 @@ final class IdleConnections {
         if (bytes <= SMALL_ANSWER_BYTES_MAX || !waiting.contains(connection)) {
             return;
         }
-        while (!answers.isEmpty() && answerBytes + bytes > ANSWER_BYTES_MAX) {
+        while (!answers.isEmpty() && answerBytes + bytes > answerBytesMax) {
             limitCounters.record(Limit.HTTP_MEMORY, "closed a monitoring connection that has not read its answer");
             close(answers.keySet().iterator().next());
         }

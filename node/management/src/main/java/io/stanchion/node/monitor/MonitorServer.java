@@ -93,8 +93,8 @@ public final class MonitorServer implements AutoCloseable {
             Function<AdminRequest, AdminReply> operator)
             throws IOException {
         LimitCounters limitCounters = nodeInfo.memory().limitCounters();
-        this.idle = new IdleConnections(limitCounters);
-        this.memory = new HttpRequestMemoryQuota(limitCounters);
+        this.idle = new IdleConnections(nodeInfo.memory());
+        this.memory = new HttpRequestMemoryQuota(nodeInfo.memory());
         this.api = new AdminApi(
                 monitor.basePath(), node::admin, new LoginThrottle(System::nanoTime, limitCounters), operator);
         this.tls = monitor.secure() ? node::tls : () -> null;

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,9 @@ class HttpDecoderFlowControlTest {
     private static final String CHUNKED = "POST /api/purge HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n";
     private static final String LARGE = GET + "cookie: " + "x".repeat(60_000) + "\r\n";
 
-    private final LimitCounters limitCounters = new LimitCounters();
-    private final HttpRequestMemoryQuota memory = new HttpRequestMemoryQuota(limitCounters);
+    private final MemoryPlan plan = MemoryPlan.ofWholeHeap();
+    private final LimitCounters limitCounters = plan.limitCounters();
+    private final HttpRequestMemoryQuota memory = new HttpRequestMemoryQuota(plan);
     private final List<Client> clients = new ArrayList<>();
 
     /** Notes the path of each request, and the status of each refusal. */

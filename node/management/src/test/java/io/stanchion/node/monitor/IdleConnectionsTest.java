@@ -7,13 +7,17 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.stanchion.limit.Limit;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
+import io.stanchion.memory.MemoryPool;
 import org.junit.jupiter.api.Test;
 
 class IdleConnectionsTest {
-    private static final int HALF = IdleConnections.ANSWER_BYTES_MAX / 2;
+    private static final int ANSWER_BYTES_MAX = (int) MemoryPlan.ofWholeHeap().bytes(MemoryPool.HTTP_RESPONSES);
+    private static final int HALF = ANSWER_BYTES_MAX / 2;
 
-    private final LimitCounters limitCounters = new LimitCounters();
-    private final IdleConnections idle = new IdleConnections(limitCounters);
+    private final MemoryPlan plan = MemoryPlan.ofWholeHeap();
+    private final LimitCounters limitCounters = plan.limitCounters();
+    private final IdleConnections idle = new IdleConnections(plan);
 
     @Test
     void shouldCloseTheConnectionWithTheOldestUnreadAnswerWhenAnswersTakeTooMuchMemory() {
@@ -33,7 +37,7 @@ class IdleConnectionsTest {
     @Test
     void shouldNeitherCountASmallAnswerNorCloseAConnectionForIt() {
         ChannelHandlerContext probe = answered(IdleConnections.SMALL_ANSWER_BYTES_MAX);
-        ChannelHandlerContext download = answered(IdleConnections.ANSWER_BYTES_MAX + 1);
+        ChannelHandlerContext download = answered(ANSWER_BYTES_MAX + 1);
 
         answered(IdleConnections.SMALL_ANSWER_BYTES_MAX);
 

@@ -36,7 +36,7 @@ final class ComponentConfigs {
                 log.batchCommandsMax(),
                 log.batchesInFlightMax(),
                 BatchSettings.DEFAULTS.pipelinedBytesMin(),
-                log.parkedBytesMax(),
+                HeapRequirement.bytes(config, config.memory(), MemoryPool.PARKED_REQUESTS),
                 BatchSettings.DEFAULTS.timeoutMillis(),
                 config.streaming().external().isOn(),
                 config.memory().bytes(MemoryPool.PARKED_OVERRUN));

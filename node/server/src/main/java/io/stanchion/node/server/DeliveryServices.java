@@ -82,7 +82,7 @@ final class DeliveryServices {
                 replica.raft()::announceCommit,
                 node.timers(),
                 System::nanoTime,
-                node.accounts().limitCounters());
+                node.config().memory());
     }
 
     private boolean onAcks(String gateway, StanAcks received, Runnable onCommitted) {

@@ -21,8 +21,10 @@ public final class HeapRequirement {
     private static final long STEP_BYTES = 64 * MIB;
     private static final long OPTION_BYTES_MAX = 1L << 40;
 
-    /** A heap up to this size keeps its spare room for the garbage collector. */
-    private static final long SMALL_HEAP_BYTES_MAX = 2048 * MIB;
+    /** Outside the heap, a node needs about as much memory as inside, within these bounds. */
+    private static final long OUTSIDE_BYTES_MIN = 320 * MIB;
+
+    private static final long OUTSIDE_BYTES_MAX = 1024 * MIB;
 
     private HeapRequirement() {}
 
@@ -32,8 +34,9 @@ public final class HeapRequirement {
         if (holdsAll.test(heapBytes)) {
             return Optional.empty();
         }
-        return Optional.of("the heap of " + heapBytes / MIB
-                + " MB is too small for clients that reach all memory limits at once;" + remedy(config, holdsAll));
+        return Optional.of(
+                "the heap of " + heapBytes / MIB + " MB is too small for clients that reach all memory limits at once;"
+                        + remedy(config, heapBytes, holdsAll));
     }
 
     /**
@@ -50,7 +53,7 @@ public final class HeapRequirement {
         }
         warnings.accept("max_payload: lowered from " + Sizes.print(wanted) + " to " + Sizes.print(possible)
                 + ", because the heap of " + heapBytes / MIB + " MB holds no larger messages;"
-                + remedy(config, bytes -> wanted <= payloadBytesMax(config, bytes)));
+                + remedy(config, heapBytes, bytes -> wanted <= payloadBytesMax(config, bytes)));
         return config.withPayloadMaxBytes((int) possible);
     }
 
@@ -59,9 +62,10 @@ public final class HeapRequirement {
         return Math.max(ChunkedBuffer.SMALL_BYTES_MAX, large);
     }
 
-    private static String remedy(NodeConfig config, LongPredicate isEnough) {
-        long optionBytes = STEP_BYTES;
-        while (optionBytes < OPTION_BYTES_MAX && !isEnough.test((long) (optionBytes / MemoryPlan.XMX_FACTOR))) {
+    private static String remedy(NodeConfig config, long heapBytes, LongPredicate isEnough) {
+        long optionBytes = (heapBytes / STEP_BYTES + 1) * STEP_BYTES;
+        while (optionBytes < OPTION_BYTES_MAX
+                && !(isEnough.test(optionBytes) && isEnough.test((long) (optionBytes / MemoryPlan.XMX_FACTOR)))) {
             optionBytes += STEP_BYTES;
         }
         if (optionBytes == OPTION_BYTES_MAX) {
@@ -71,13 +75,14 @@ public final class HeapRequirement {
             return " give the embedded node at least " + optionBytes / MIB
                     + " MB with StanchionBuilder.memory, within the -Xmx of its JVM";
         }
-        return " set STANCHION_HEAP to at least " + optionBytes / MIB
-                + "m, and give the node 1 GB of memory beyond that";
+        long outsideBytes = Math.max(OUTSIDE_BYTES_MIN, Math.min(optionBytes, OUTSIDE_BYTES_MAX));
+        return " set STANCHION_HEAP to at least " + optionBytes / MIB + "m, and give the node " + outsideBytes / MIB
+                + " MB of memory beyond that";
     }
 
     /**
-     * The value of {@code max_memory} that this node sets when it leads. If the limits do not fit otherwise, those of JetStream come out of the
-     * default. So the base pools of JetStream need no larger heap. In a large heap, the default also takes the room that all other pools leave.
+     * The value of {@code max_memory} that this node sets when it leads. In a large heap, the default also takes the room that all other pools
+     * leave. A small heap keeps that room for the garbage collector.
      */
     static long budgetBytes(NodeConfig config, long heapBytes) {
         long configured = config.streaming().memoryBytesMax();
@@ -87,11 +92,10 @@ public final class HeapRequirement {
         }
         long usual = plan.bytes(MemoryPool.REPLICATED_STATE);
         long spare = (long) (USABLE_PART * heapBytes) - sum(config, plan, pool -> pool != MemoryPool.REPLICATED_STATE);
-        if (heapBytes > SMALL_HEAP_BYTES_MAX && spare > usual && !mayGainAccounts(config)) {
+        if (heapBytes > MemoryPlan.FULL_SIZE_BYTES && spare > usual && !mayGainAccounts(config)) {
             return Math.min(spare, plan.budgetBytesMax());
         }
-        long least = usual - sum(config, plan, pool -> pool.isBase() && pool.scope() == MemoryPool.Scope.JETSTREAM);
-        return Math.max(least, Math.min(usual, bytesLeftForBudget(config, heapBytes)));
+        return usual;
     }
 
     /** The pools of accounts from a resolver are in no sum, so they need the spare room. */
@@ -106,13 +110,7 @@ public final class HeapRequirement {
     }
 
     private static boolean isEnough(NodeConfig config, long heapBytes) {
-        return budgetBytes(config, heapBytes) <= bytesLeftForBudget(config, heapBytes);
-    }
-
-    /** The usable heap, less all base pools but {@code max_memory}. May be negative. */
-    private static long bytesLeftForBudget(NodeConfig config, long heapBytes) {
-        return (long) (USABLE_PART * heapBytes)
-                - sum(config, new MemoryPlan(heapBytes), pool -> pool.isBase() && pool != MemoryPool.REPLICATED_STATE);
+        return sum(config, new MemoryPlan(heapBytes), MemoryPool::isBase) <= USABLE_PART * heapBytes;
     }
 
     static long sum(NodeConfig config, MemoryPlan plan, Predicate<MemoryPool> isIncluded) {
@@ -126,9 +124,10 @@ public final class HeapRequirement {
     }
 
     static long bytes(NodeConfig config, MemoryPlan plan, MemoryPool pool) {
+        long parkedBytes = config.streaming().log().parkedBytesMax();
         return switch (pool) {
             case REPLICATED_STATE -> budgetBytes(config, plan.totalBytes());
-            case PARKED_REQUESTS -> config.streaming().log().parkedBytesMax();
+            case PARKED_REQUESTS -> parkedBytes == 0 ? plan.bytes(pool) : parkedBytes;
             default -> plan.bytes(pool);
         };
     }
@@ -152,6 +151,7 @@ public final class HeapRequirement {
             case PARTITIONING -> oneIf(config.streaming().partitioning());
             case EXTERNAL_NATS -> oneIf(config.streaming().external().isOn());
             case ACCOUNT_SERVER -> oneIf(config.accounts().resolver().server() != null);
+            case EACH_NODE -> peers + 1;
             case EACH_ACCOUNT -> accounts;
             case EACH_FURTHER_SERVICE -> services - 1;
             case EACH_SERVICE_WITH_LINKS -> services * oneIf(config.links().isOn());

@@ -47,11 +47,12 @@ record LocalReplica(
 
         LogBudget allowed = new LogBudget(
                         config.streaming().log().diskBytes(), SNAPSHOT_ENTRIES_MAX, SNAPSHOT_INTERVAL_NANOS)
-                .onDisk(DiskSpaceMonitor.total(storage.data().root()));
+                .onDisk(DiskSpaceMonitor.total(storage.data().root()))
+                .in(config.memory());
         LogBudget budget = config.cluster().isConfigured() ? allowed : allowed.withoutFollowers();
         StanchionStateMachine machine = new StanchionStateMachine(new ReplicaSetup(
                 storage.data().root(),
-                StoreSettings.defaults(),
+                StoreSettings.of(config.memory()),
                 budget,
                 storage.encryption(),
                 links::clocks,
@@ -66,12 +67,7 @@ record LocalReplica(
                     RemoteStorages.open(config.tieredStorage().storage())));
         }
         RaftNode raft = new RaftNode(
-                ComponentConfigs.raft(config),
-                storage.data(),
-                machine,
-                links::stats,
-                links.tls(),
-                config.memory().limitCounters());
+                ComponentConfigs.raft(config), storage.data(), machine, links::stats, links.tls(), config.memory());
         closeStack.add("raft", raft, raft::closeForExit);
         String nodeId = config.cluster().nodeId();
         NodeSqlDatabase database = storage.database();

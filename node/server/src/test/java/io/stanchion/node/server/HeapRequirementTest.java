@@ -32,15 +32,29 @@ class HeapRequirementTest {
     }
 
     @Test
-    void shouldAcceptTheDefaultHeap() throws Exception {
-        assertThat(HeapRequirement.warning(config(""), 910 * MIB)).isEmpty();
+    void shouldHoldAllPoolsOfASingleNodeInEachHeapFrom192Megabytes() throws Exception {
+        assertFitsFrom(192, load("http: 8222\njetstream: enabled\nstreaming { store: memory }"));
+    }
+
+    @Test
+    void shouldHoldAllPoolsOfOneOfThreeNodesInEachHeapFrom448Megabytes() throws Exception {
+        assertFitsFrom(448, load("""
+                http: 8222, jetstream: enabled
+                streaming { dir: data, cluster { node_id: a, peers: ["a=127.0.0.1:7000", "b=127.0.0.1:7010", "c=127.0.0.1:7020"] } }
+                """));
+    }
+
+    private static void assertFitsFrom(long firstMegabytes, NodeConfig config) {
+        for (long megabytes = firstMegabytes; megabytes <= 5120; megabytes++) {
+            assertThat(HeapRequirement.warning(config, megabytes * MIB)).isEmpty();
+        }
     }
 
     @Test
     void shouldNameAHeapThatIsEnough() throws Exception {
-        assertThat(HeapRequirement.warning(config(""), 455 * MIB).orElseThrow())
-                .contains("the heap of 455 MB", "set STANCHION_HEAP to at least 896m");
-        assertThat(HeapRequirement.warning(config(""), 896 * MIB * 8 / 9)).isEmpty();
+        assertThat(HeapRequirement.warning(config(""), 48 * MIB).orElseThrow())
+                .contains("the heap of 48 MB", "set STANCHION_HEAP to at least 128m", "320 MB of memory beyond that");
+        assertThat(HeapRequirement.warning(config(""), 128 * MIB * 8 / 9)).isEmpty();
     }
 
     private long fittedMegabytes(NodeConfig config, long heapMegabytes) {
@@ -60,36 +74,26 @@ class HeapRequirementTest {
         assertThat(warnings).isEmpty();
 
         assertThat(fittedMegabytes(withMaxPayload("64MB"), 1024)).isEqualTo(32);
-        assertThat(fittedMegabytes(withMaxPayload("2MB"), 512)).isEqualTo(1);
+        assertThat(fittedMegabytes(withMaxPayload("2MB"), 48)).isEqualTo(1);
         assertThat(warnings.get(0)).contains("from 64MB to 32MB", "the heap of 1024 MB", "at least 2304");
-        assertThat(warnings.get(1)).contains("from 2MB to 1MB", "at least 1024");
+        assertThat(warnings.get(1)).contains("from 2MB to 1MB", "at least 128");
     }
 
     @Test
-    void shouldTakeTheMemoryOfJetStreamFromTheDefaultBudgetOnlyIfTheHeapIsShort() throws Exception {
-        NodeConfig both = load("max_payload: 8MB\njetstream: enabled\nstreaming { store: memory }");
-
-        assertThat(fittedMegabytes(both, 1024)).isEqualTo(8);
-        assertThat(HeapRequirement.budgetBytes(both, 1024 * MIB) / MIB).isEqualTo(201);
-        assertThat(HeapRequirement.budgetBytes(both, 2048 * MIB)).isEqualTo(512 * MIB);
-        assertThat(HeapRequirement.budgetBytes(load("jetstream: enabled\nstreaming { store: memory }"), 1024 * MIB))
-                .isEqualTo(256 * MIB);
+    void shouldGiveTheBudgetAQuarterOfTheHeapAndAtMostAThird() throws Exception {
         assertThat(HeapRequirement.budgetBytes(config(""), 256 * MIB)).isEqualTo(64 * MIB);
         assertThat(HeapRequirement.budgetBytes(config("max_memory: 32MB"), 256 * MIB))
                 .isEqualTo(32 * MIB);
         assertThat(HeapRequirement.budgetBytes(config("max_memory: 1GB"), 300 * MIB))
                 .isEqualTo(100 * MIB);
-        assertThat(fittedMegabytes(both, 512)).isEqualTo(1);
-        assertThat(warnings).singleElement().asString().contains("at least 1024");
     }
 
     @Test
-    void shouldCountJetStreamBesideAConfiguredBudget() throws Exception {
-        String settings = "max_payload: 8MB\njetstream: enabled\nstreaming { store: memory, max_memory: %dMB }";
-        NodeConfig tooMuch = load(settings.formatted(202));
+    void shouldLowerMaxPayloadIfConfiguredLimitsLeaveNoRoom() throws Exception {
+        String settings = "max_payload: 8MB\njetstream: enabled\nstreaming { store: memory, parked_bytes: %dMB }";
 
-        assertThat(fittedMegabytes(load(settings.formatted(201)), 1024)).isEqualTo(8);
-        assertThat(fittedMegabytes(tooMuch, 1024)).isEqualTo(1);
+        assertThat(fittedMegabytes(load(settings.formatted(200)), 1024)).isEqualTo(8);
+        assertThat(fittedMegabytes(load(settings.formatted(210)), 1024)).isEqualTo(1);
     }
 
     @Test
@@ -128,17 +132,17 @@ class HeapRequirementTest {
     void shouldCountLinksOnlyIfThereAreSome() throws Exception {
         NodeConfig hub = load("leafnodes { port: 7422 }");
 
-        assertThat(HeapRequirement.warning(config(""), 800 * MIB)).isEmpty();
-        assertThat(HeapRequirement.warning(hub, 800 * MIB)).isPresent();
-        assertThat(HeapRequirement.warning(hub, 910 * MIB)).isEmpty();
+        MemoryPlan plan = new MemoryPlan(2048 * MIB);
+
+        assertThat(HeapRequirement.sum(hub, plan, pool -> true) - HeapRequirement.sum(config(""), plan, pool -> true))
+                .isEqualTo((16 + 8) * MIB);
     }
 
     @Test
     void shouldCountTheConfiguredLimits() throws Exception {
-        assertThat(HeapRequirement.warning(config("parked_bytes: 256MB"), 910 * MIB))
+        assertThat(HeapRequirement.warning(config("parked_bytes: 400MB"), 910 * MIB))
                 .isPresent();
-        assertThat(HeapRequirement.warning(config("max_memory: 32MB"), 512 * MIB))
-                .isEmpty();
+        assertThat(HeapRequirement.warning(config("max_memory: 1MB"), 80 * MIB)).isEmpty();
     }
 
     @Test

@@ -8,21 +8,25 @@ import io.stanchion.node.config.NodeConfig;
 import io.stanchion.node.config.ProgramName;
 import io.stanchion.node.config.settings.ConfigLoader;
 import io.stanchion.testkit.Documents;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The numbers of {@code memory.md} follow from the plan. {@code -Dstanchion.memory.write=true} rewrites those in the table of pools. */
 class MemoryPageTest {
     private static final Path PAGE = Documents.ROOT.resolve("deploy/docs/reference/memory.md");
-    private static final MemoryPlan PLAN = new MemoryPlan(1L << 30);
+
+    /** The columns of the table, in MB. */
+    private static final List<Integer> HEAPS = List.of(192, 512, 1024, 2048, 4096);
 
     @Test
     void shouldListEachPoolWithItsSize() throws Exception {
-        NodeConfig config = load();
         List<String> lines = new ArrayList<>(Files.readAllLines(PAGE));
         List<String> rest = lines.subList(lines.indexOf("## The pools") + 4, lines.size());
         List<String> rows = rest.subList(0, rest.indexOf(""));
@@ -30,7 +34,7 @@ class MemoryPageTest {
 
         int index = 0;
         for (MemoryPool pool : MemoryPool.values()) {
-            rows.set(index, row(pool, config, rows.get(index)));
+            rows.set(index, row(pool, rows.get(index)));
             index++;
         }
         if (Boolean.getBoolean("stanchion.memory.write")) {
@@ -43,22 +47,23 @@ class MemoryPageTest {
 
     @Test
     void shouldQuoteTheSums() throws Exception {
-        NodeConfig single = load();
+        NodeConfig single = load("-js", "-m=8222");
         NodeConfig member = memberOf(3);
 
-        assertThat(HeapRequirement.warning(member, 1024L << 20)).isPresent();
-        assertThat(HeapRequirement.warning(member, 2048L << 20)).isEmpty();
         assertThat(HeapRequirement.warning(memberOf(5), 3072L << 20)).isEmpty();
         assertThat(Documents.text(PAGE).replace('\n', ' '))
                 .contains(
-                        (HeapRequirement.sum(single, PLAN, MemoryPool::isBase) >> 20) + " MB of a heap of 1 GB",
-                        (HeapRequirement.sum(single, new MemoryPlan(512L << 20), MemoryPool::isBase) >> 20)
-                                + " MB of a heap of 512 MB",
-                        (HeapRequirement.sum(single, PLAN, pool -> true) >> 20) + " MB for a single node",
-                        (HeapRequirement.sum(member, PLAN, pool -> true) >> 20)
-                                + " MB for one of three nodes with JetStream and monitoring",
-                        (HeapRequirement.sum(member, new MemoryPlan(2048L << 20), pool -> true) >> 20)
-                                + " MB of a heap of 2 GB");
+                        sumOfAll(single, 192) + " MB of a heap of 192 MB",
+                        sumOfAll(member, 512) + " MB of a heap of 512 MB",
+                        sumOfAll(member, 2048) + " MB of a heap of 2 GB");
+    }
+
+    private static long sumOfAll(NodeConfig config, int heapMegabytes) {
+        return HeapRequirement.sum(config, planOf(heapMegabytes), pool -> true) >> 20;
+    }
+
+    private static MemoryPlan planOf(int heapMegabytes) {
+        return new MemoryPlan((long) heapMegabytes << 20);
     }
 
     private static NodeConfig memberOf(int nodes) throws Exception {
@@ -70,20 +75,27 @@ class MemoryPageTest {
 
     private static NodeConfig load(String... flags) throws Exception {
         return new ConfigLoader(ProgramName.STANCHION)
-                .loadText(List.of("-dir=data"), Path.of("config"), "", List.of(flags))
-                .with(PLAN);
+                .loadText(List.of("-dir=data"), Path.of("config"), "", List.of(flags));
     }
 
     /** The first and the last cell are prose, and stay as they are. */
-    private static String row(MemoryPool pool, NodeConfig config, String present) {
+    private static String row(MemoryPool pool, String present) {
         return String.join(
                         " | ",
                         present.substring(0, present.indexOf(" | ")),
                         pool.isBase() ? "base" : "peak",
                         describe(pool.scope()),
-                        pool.divisor() == 0 ? "fixed" : "1/" + pool.divisor() + (pool.growsSlowly() ? ", slow" : ""),
-                        Long.toString(HeapRequirement.bytes(config, PLAN, pool) >> 20))
+                        HEAPS.stream()
+                                .map(heap -> megabytes(planOf(heap).bytes(pool)))
+                                .collect(Collectors.joining(" | ")))
                 + present.substring(present.lastIndexOf(" | "));
+    }
+
+    private static String megabytes(long bytes) {
+        return BigDecimal.valueOf(bytes / 1048576.0)
+                .setScale(bytes < 10 << 20 ? 1 : 0, RoundingMode.DOWN)
+                .stripTrailingZeros()
+                .toPlainString();
     }
 
     private static String describe(MemoryPool.Scope scope) {
@@ -99,6 +111,7 @@ class MemoryPageTest {
             case PARTITIONING -> "with partitioning";
             case EXTERNAL_NATS -> "with an external NATS server";
             case ACCOUNT_SERVER -> "with an account server";
+            case EACH_NODE -> "for each node";
             case EACH_ACCOUNT -> "for each account";
             case EACH_FURTHER_SERVICE -> "for each further service";
             case EACH_SERVICE_WITH_LINKS -> "with links, for each service";

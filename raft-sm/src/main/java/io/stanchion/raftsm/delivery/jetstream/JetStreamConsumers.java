@@ -70,7 +70,7 @@ public final class JetStreamConsumers {
     /** The IDs of the direct consumers, which no list shows. */
     private final Set<Long> unlisted = new HashSet<>();
 
-    private final MatchListCache lists = new MatchListCache();
+    private final MatchListCache lists;
     private final DeferredConsumers deferred;
     /** By node ID. */
     private Map<String, ForwardedReport> forwarded = Map.of();
@@ -83,7 +83,9 @@ public final class JetStreamConsumers {
     private record StreamName(String account, String name) {}
 
     /** @param logNanos the log's clock */
-    public JetStreamConsumers(Dispatchers dispatchers, long term, LongSupplier logNanos, JetStreamSink sink) {
+    public JetStreamConsumers(
+            Dispatchers dispatchers, long term, LongSupplier logNanos, JetStreamSink sink, ScanMemory memory) {
+        this.lists = new MatchListCache(memory);
         this.dispatchers = dispatchers;
         this.isolation = dispatchers.isolation();
         this.term = term;

@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.memory.MemoryPool;
 import io.stanchion.proto.SubjectFilter;
 import io.stanchion.raftsm.delivery.PullMember;
 import io.stanchion.raftsm.delivery.state.JetStreamMemberState;
@@ -22,15 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: there is at most one scan. A running scan has recorded every change since it began; a waiting one holds none.
  */
 final class MatchCursor {
-    /** At most twelve scans run at a time. */
-    private static final int CHANGES_BYTES_MAX = MemoryPool.CHANGES_DURING_SCANS.fixedBytes() / 12;
-
     /** A literal pattern takes one. */
     private static final int WILDCARD_NANOS_PER_BYTE = 4;
 
     private final PullMember member;
     private final StreamChangeFanOut followers;
     private final JetStreamSink sink;
+    private final MatchListCache lists;
     private final MatchWindow window;
     private final ScanRequest.Selection selection;
     private final Listener listener;
@@ -69,9 +66,9 @@ final class MatchCursor {
         @Nullable
         ScanResult result;
 
-        void begin(ScanRequest begun) {
+        void begin(ScanRequest begun, long changesBytesMax) {
             assert request == null && changes == null;
-            changes = new ChangesDuringScan(CHANGES_BYTES_MAX, begun.selectionEnd());
+            changes = new ChangesDuringScan(changesBytesMax, begun.selectionEnd());
             request = begun;
         }
 
@@ -97,6 +94,7 @@ final class MatchCursor {
             Listener listener) {
         this.member = member;
         this.followers = followers;
+        this.lists = lists;
         this.sink = sink;
         this.listener = listener;
         filter = SubjectFilter.of(JetStreamMemberState.filtersOf(state.config()));
@@ -238,7 +236,7 @@ final class MatchCursor {
                 !window.isCounted() || window.isSelecting(),
                 rangesMax,
                 needsVerification ? member.pending().snapshot() : List.of());
-        started.begin(request);
+        started.begin(request, lists.memory().changesBytesOfScan());
         return request;
     }
 

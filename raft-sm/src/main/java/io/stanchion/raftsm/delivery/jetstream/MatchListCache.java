@@ -1,6 +1,5 @@
 package io.stanchion.raftsm.delivery.jetstream;
 
-import io.stanchion.memory.MemoryPool;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -10,12 +9,23 @@ import java.util.Map;
  */
 final class MatchListCache {
     private static final int RANGE_BYTES = 192;
-    private static final long RANGES_MAX = MemoryPool.MATCH_LISTS.fixedBytes() / RANGE_BYTES;
+
+    private final ScanMemory memory;
+    private final long rangesMax;
 
     /** The least recently used first. */
     private final Map<MatchWindow, Integer> rangesByWindow = new LinkedHashMap<>();
 
     private long ranges;
+
+    MatchListCache(ScanMemory memory) {
+        this.memory = memory;
+        this.rangesMax = memory.listBytesMax() / RANGE_BYTES;
+    }
+
+    ScanMemory memory() {
+        return memory;
+    }
 
     /** Records a use of a window, which may shorten other windows. */
     void put(MatchWindow window, int unpaidRanges) {
@@ -23,7 +33,7 @@ final class MatchListCache {
         if (unpaidRanges <= 0) {
             return;
         }
-        while (ranges > 0 && ranges + unpaidRanges > RANGES_MAX) {
+        while (ranges > 0 && ranges + unpaidRanges > rangesMax) {
             MatchWindow oldest = rangesByWindow.keySet().iterator().next();
             remove(oldest);
             oldest.dropUnpaid();
@@ -34,7 +44,7 @@ final class MatchListCache {
 
     /** How many ranges fit without shortening a window. */
     long room() {
-        return Math.max(0, RANGES_MAX - ranges);
+        return Math.max(0, rangesMax - ranges);
     }
 
     void remove(MatchWindow window) {

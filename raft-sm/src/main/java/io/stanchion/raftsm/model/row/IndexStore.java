@@ -31,6 +31,11 @@ public interface IndexStore {
         public boolean hashesNames() {
             return false;
         }
+
+        @Override
+        public long cacheBytesMax() {
+            return 8 << 20;
+        }
     };
 
     /** A null value deletes the row. Only a change has one. */
@@ -59,4 +64,7 @@ public interface IndexStore {
 
     /** False if {@link #keyOf} returns each part itself. */
     boolean hashesNames();
+
+    /** The heap for decoded rows of this store. It differs between replicas, and no result of apply depends on it. */
+    long cacheBytesMax();
 }

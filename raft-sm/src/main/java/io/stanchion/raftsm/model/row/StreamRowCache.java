@@ -1,7 +1,6 @@
 package io.stanchion.raftsm.model.row;
 
 import com.google.protobuf.ByteString;
-import io.stanchion.memory.MemoryPool;
 import io.stanchion.raftsm.model.row.IndexRow.Decoder;
 import io.stanchion.raftsm.model.row.IndexStore.Entry;
 import io.stanchion.raftsm.model.row.IndexStore.Order;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the apply thread, or by a reader that blocks apply. A {@link #readView} is owned by its reader.
  */
 public final class StreamRowCache {
-    private static final long CACHE_BYTES_MAX = MemoryPool.INDEX_CACHE.fixedBytes();
-
     /** An entry of the cache, the row, and the object and array of its key. */
     private static final int ROW_OVERHEAD_BYTES = 160;
 
@@ -222,7 +219,7 @@ public final class StreamRowCache {
             }
         }
         changed.clear();
-        while (cacheBytes > CACHE_BYTES_MAX) {
+        while (cacheBytes > store.cacheBytesMax()) {
             Iterator<IndexRow> oldest = cache.values().iterator();
             cacheBytes -= oldest.next().cachedBytes;
             oldest.remove();

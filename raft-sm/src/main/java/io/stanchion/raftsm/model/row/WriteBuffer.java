@@ -204,4 +204,9 @@ final class WriteBuffer implements IndexStore {
     public boolean hashesNames() {
         return below.hashesNames();
     }
+
+    @Override
+    public long cacheBytesMax() {
+        return below.cacheBytesMax();
+    }
 }

@@ -33,7 +33,7 @@ class ChangesDuringScanTest {
         }
         PendingMessages found = new PendingMessages();
         found.addAfterSettled(new PendingMessages.Range(1, LISTED, 0, 0, 0));
-        MatchWindow window = new MatchWindow(0, 0, null, new MatchListCache());
+        MatchWindow window = new MatchWindow(0, 0, null, new MatchListCache(new ScanMemory(8 << 20, 160 << 20)));
 
         window.install(
                 new ScanRequest(1, SubjectFilter.ALL, 1, ScanRequest.Selection.ALL, 0, true, LISTED, List.of()),

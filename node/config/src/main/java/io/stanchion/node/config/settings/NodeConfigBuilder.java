@@ -212,7 +212,7 @@ final class NodeConfigBuilder {
                         values.get(SettingDefinitions.BATCH_BYTES),
                         values.get(SettingDefinitions.BATCH_COMMANDS),
                         values.get(SettingDefinitions.BATCHES_IN_FLIGHT),
-                        values.get(SettingDefinitions.PARKED_BYTES),
+                        values.isSet(SettingDefinitions.PARKED_BYTES) ? values.get(SettingDefinitions.PARKED_BYTES) : 0,
                         values.get(SettingDefinitions.RAFT_LOG_BUDGET)),
                 new Disk(
                         values.get(SettingDefinitions.DISK_FREE_MIN),

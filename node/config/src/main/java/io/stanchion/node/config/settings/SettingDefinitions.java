@@ -312,7 +312,10 @@ public final class SettingDefinitions {
     static final Setting<Integer> BATCHES_IN_FLIGHT =
             streaming("batches_in_flight", ValueTypes.count(1, 8), 3, "log entries of one node under way");
     static final Setting<Long> PARKED_BYTES = streaming(
-            "parked_bytes", ValueTypes.size(1 * MIB, Long.MAX_VALUE), 32 * MIB, "waiting while there is no leader");
+            "parked_bytes",
+            ValueTypes.size(1 * MIB, Long.MAX_VALUE),
+            null,
+            "waiting while there is no leader; 1/64 of the heap, up to 32MB, if not given");
     static final Setting<Long> MAX_MEMORY = streaming(
             ReloadScope.LEADER,
             "max_memory",

@@ -44,7 +44,7 @@ class RepublishQueueTest {
     private static final ByteString RUN = RunRecordCursor.of(StreamRecordCursor.of(
             ByteString.copyFromUtf8("s"), ByteString.EMPTY, ByteString.copyFromUtf8("plain".repeat(200_000))));
 
-    private final MemoryPlan plan = new MemoryPlan(1L << 30);
+    private final MemoryPlan plan = new MemoryPlan(MemoryPlan.FULL_SIZE_BYTES);
     private final RepublishQueue.Memory memory = new RepublishQueue.Memory(plan);
     private long diskBytes = Long.MAX_VALUE;
     private SpoolDirectory spools;
