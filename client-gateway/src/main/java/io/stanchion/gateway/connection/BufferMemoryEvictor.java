@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * message or wait with one. Each such client stays within its own limits, but a few together could exhaust the memory. This node could then
  * not communicate with the other nodes either. The user that holds the most loses connections first, see {@link EvictionPolicy}.
  *
- * <p>Must be run several times per second.
+ * <p>Must be run several times per second, and more often under heavy traffic. Runs on several threads choose the same connections.
  */
 final class BufferMemoryEvictor implements Runnable {
     /** Most connections below this size need the memory only briefly. They are spared unless their total is large. */
@@ -22,6 +22,9 @@ final class BufferMemoryEvictor implements Runnable {
 
     /** A sixteenth, because a buffer can be several times as large as the bytes that wait in it. */
     private static final int SMALL_SHARE = 16;
+
+    /** With less direct memory, a third is left for the write buffer of the log and for partly used chunks of the allocator. */
+    private static final long FULL_DIRECT_BYTES = 512L << 20;
 
     private final Collection<? extends EvictableSocket> connections;
     private final LongSupplier usedBytes;
@@ -36,8 +39,9 @@ final class BufferMemoryEvictor implements Runnable {
 
     /** Direct memory is not in the {@link MemoryPlan}: all nodes of a JVM share one allocator, and each sees the usage of all. */
     static BufferMemoryEvictor ofNetworkBuffers(Collection<? extends EvictableSocket> connections) {
-        return new BufferMemoryEvictor(
-                connections, PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
+        long directBytes = PlatformDependent.maxDirectMemory();
+        long usableBytes = directBytes < FULL_DIRECT_BYTES ? directBytes / 3 * 2 : directBytes;
+        return new BufferMemoryEvictor(connections, PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, usableBytes);
     }
 
     /**

@@ -189,6 +189,12 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
     @Override
     public void releaseMemory() {
         drop(CloseReason.SLOW_CONSUMER_NODE_MEMORY);
+        if (loopContext.mayCloseAtOnce()
+                && !closed) { // before it runs tasks, the loop may read from hundreds of sockets
+            abort(CloseReason.SLOW_CONSUMER_NODE_MEMORY);
+            input.close();
+            countIncompleteBytes();
+        }
     }
 
     /** Any thread. */
@@ -258,6 +264,7 @@ public final class Connection implements EvictableSocket, LargeMessageReader.Sou
 
     void read(ByteBuf bytes) {
         assert loopContext.inEventLoop();
+        loopContext.beforeInput(bytes.readableBytes());
         if (!closed && mqtt != null) {
             readThrottle.feed(mqtt.parser(), bytes, mqtt);
         } else if (!closed) {

@@ -1,6 +1,7 @@
 package io.stanchion.gateway.connection;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.internal.PlatformDependent;
 import io.stanchion.gateway.connection.status.TrafficCounters;
 import io.stanchion.gateway.core.EventLoopIteration;
 import io.stanchion.gateway.core.Message;
@@ -9,6 +10,7 @@ import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
 import io.stanchion.limit.LimitCounters;
+import io.stanchion.memory.MemoryPlan;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ public final class EventLoopContext {
     private static final int ROUTES = 4096;
     private static final int QUEUE_CHUNK = 1024;
 
+    /** Clients can fill small network buffers faster than a timer checks them. So they are also checked after this much traffic. */
+    private static final long CHECKED_BYTES = PlatformDependent.maxDirectMemory() / 32;
+
     private final EventLoop loop;
     private final MatchCache matchCache;
     private final MessageLine line = new MessageLine();
@@ -39,6 +44,10 @@ public final class EventLoopContext {
     private final Queue<OutboundBuffer> touched = new MpscUnboundedArrayQueue<>(QUEUE_CHUNK);
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private final Runnable wakeUp = this::scheduleFlush;
+    private final Runnable guardMemory;
+    private final boolean isHeapSmall;
+    private long uncheckedBytes;
+    private boolean isBeforeInput;
     /** In the order in which they began to wait, so that each gets its turn. */
     private final Set<Connection> waitingForService = new LinkedHashSet<>();
 
@@ -48,7 +57,38 @@ public final class EventLoopContext {
         gateway.metrics().add(traffic);
         this.nanoTime = gateway::nanoTime;
         this.limitCounters = gateway.limitCounters();
+        this.guardMemory = gateway::guardMemory;
+        this.isHeapSmall = gateway.accounts().memoryPlan().totalBytes() < MemoryPlan.FULL_SIZE_BYTES;
         EventLoopIteration.begin(loop);
+    }
+
+    /** Any thread. */
+    boolean isHeapSmall() {
+        return isHeapSmall;
+    }
+
+    /** Like {@link #onBuffered}, before the input is parsed. No operation is in progress then, so connections can be closed at once. */
+    void beforeInput(int bytes) {
+        isBeforeInput = true;
+        try {
+            onBuffered(bytes);
+        } finally {
+            isBeforeInput = false;
+        }
+    }
+
+    /** Any thread. */
+    boolean mayCloseAtOnce() {
+        return inEventLoop() && isBeforeInput;
+    }
+
+    /** Counts input or output that may stay in network buffers. */
+    void onBuffered(int bytes) {
+        uncheckedBytes += bytes;
+        if (uncheckedBytes > CHECKED_BYTES) {
+            uncheckedBytes = 0;
+            guardMemory.run();
+        }
     }
 
     public AccountTimeShares account(String name) {

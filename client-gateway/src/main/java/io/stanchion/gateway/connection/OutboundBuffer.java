@@ -3,6 +3,7 @@ package io.stanchion.gateway.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.util.internal.PlatformDependent;
 import io.stanchion.gateway.connection.status.CloseReason;
 import io.stanchion.gateway.core.Message;
 import io.stanchion.gateway.core.flow.AccountTimeShares;
@@ -57,11 +58,15 @@ public final class OutboundBuffer {
     /** Publishers that can wait do so while more than this share (one eighth) of the limit is in the queue. */
     private static final int WRITABLE_SHARE = 8;
 
+    /** The same threshold with a small heap, so that the network buffers have room for 64 subscribers that read slowly. */
+    private static final long SMALL_WRITABLE_BYTES_MAX = PlatformDependent.maxDirectMemory() / 256;
+
     private final Channel socket;
     private final EventLoopContext loopContext;
     private final Consumer<CloseReason> drop;
     private final ConnectionLimits limits;
     private final long pendingMaxBytes;
+    private final long writableBytesMax;
     private final long writeDeadlineMillis;
     private final ArrayDeque<ByteBuf> chunks = new ArrayDeque<>();
     private final DeliveryQueue<QueuedDelivery> deliveries;
@@ -106,6 +111,9 @@ public final class OutboundBuffer {
         this.drop = drop;
         this.limits = limits;
         this.pendingMaxBytes = limits.pendingMaxBytes();
+        this.writableBytesMax = Math.min(
+                pendingMaxBytes / WRITABLE_SHARE,
+                loopContext.isHeapSmall() ? SMALL_WRITABLE_BYTES_MAX : Long.MAX_VALUE);
         this.writeDeadlineMillis = limits.writeDeadlineMillis();
         this.slowWrites = limits.retriesWrites() ? new WriteProgress(socket) : null;
         this.deliveries = new DeliveryQueue<>(loopContext.beforeLogin());
@@ -153,8 +161,7 @@ public final class OutboundBuffer {
 
     /** Any thread: whether a publisher that can wait may send more. */
     public boolean isWritable() {
-        return pendingBytes() < pendingMaxBytes / WRITABLE_SHARE
-                && !deliveries.account().isFull();
+        return pendingBytes() < writableBytesMax && !deliveries.account().isFull();
     }
 
     /** Any thread: reserves space for a delivery that is appended later. Returns false, and aborts the connection, for a slow consumer. */
@@ -292,7 +299,14 @@ public final class OutboundBuffer {
 
     private void shareContent(ByteBuf content, int contentBytes) {
         finishChunk();
-        chunks.add(content.retainedSlice(content.writerIndex() - contentBytes, contentBytes));
+        int start = content.writerIndex() - contentBytes;
+        if (loopContext.isHeapSmall() && !content.isDirect() && !ChunkedBuffer.isChunked(content)) {
+            // No pool counts it in the heap. Netty would copy it to a network buffer anyway, but only when the client
+            // reads.
+            chunks.add(socket.alloc().directBuffer(contentBytes).writeBytes(content, start, contentBytes));
+            return;
+        }
+        chunks.add(content.retainedSlice(start, contentBytes));
         if (ChunkedBuffer.isChunked(content)) {
             watchLarge(contentBytes, ChunkedBuffer.reservationOf(content));
         }
@@ -390,6 +404,7 @@ public final class OutboundBuffer {
             touched = true;
             loopContext.markForFlush(this);
         }
+        loopContext.onBuffered(bytes);
     }
 
     /** The current chunk, with free space for {@code bytes}. */
