@@ -8,11 +8,10 @@
 x-node: &node
   image: stanchion:0.1.0
   environment:
-    STANCHION_HEAP: 2g
     CLUSTER_SECRET: ${CLUSTER_SECRET:?write it into the file .env, as compose.yaml says}
   restart: unless-stopped
   stop_grace_period: 70s # a node that stops hands over its clients first
-  mem_limit: 4g
+  mem_limit: 4g # the heap follows it; 1g is enough for a small cluster
   read_only: true
   tmpfs: /tmp
   healthcheck:

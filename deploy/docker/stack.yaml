@@ -11,7 +11,6 @@ version: "3.8"
 x-node: &node
   image: ${IMAGE:-stanchion:0.1.0}
   environment:
-    STANCHION_HEAP: 2g
     CLIENT_ADVERTISE: "{{.Node.Hostname}}:4222" # Swarm fills in the name of the machine, which clients must be able to resolve
   configs:
     - { source: stanchion, target: /etc/stanchion/stanchion.conf }
@@ -30,7 +29,7 @@ x-deploy: &deploy
   update_config: { order: stop-first } # the data directory is for one process
   restart_policy: { delay: 2s }
   resources:
-    limits: { memory: 4G }
+    limits: { memory: 4G } # the heap follows it; 1G is enough for a small cluster
 
 # A volume is local to its machine, so each node is pinned to one.
 services:

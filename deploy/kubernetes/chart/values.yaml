@@ -11,7 +11,7 @@ stan:
   upgradeAnyway: false # true for a single upgrade that is to repair nodes. Otherwise Helm refuses to upgrade while a node is not ready
   clusterID: "" # which clients have to know; the name of the release if empty
   waitForImport: false # true: serve no client until "stanchion import" has ended. It can stay true afterwards
-  heap: 2g # for three nodes; five need 3g, and a single node without JetStream 1g
+  heap: 2g # all queues and caches have their full size; three nodes need at least 512m, a single node 192m, and five nodes 3g
   env: [] # more environment variables of the node, as in a pod
   securityContext: {} # of the containers, on top of a read-only root file system and no capabilities
 
@@ -270,7 +270,8 @@ imagePullSecrets: []
 serviceAccountName: ""
 podAnnotations: {}
 
-# The memory follows from stan.heap: 1.5 GB more than that, as request and as limit. Set it here only if this is not enough.
+# The memory follows from stan.heap: twice that and 512 MB, but at most 1.5 GB more, as request and as limit.
+# Set it here only if this is not enough.
 resources:
   requests:
     cpu: 500m

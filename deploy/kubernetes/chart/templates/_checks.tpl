@@ -43,7 +43,7 @@
 {{- $payload := .Values.nats.limits.maxPayload | default 0 | toRawJson | trimAll "\"" | upper -}}
 {{- $unit := get (dict "K" 1000 "KB" 1024 "M" 1000000 "MB" 1048576) (regexFind "[A-Z]+" $payload) | default 1 -}}
 {{- $bytes := mul (regexFind "[0-9]+" $payload) $unit -}}
-{{- $needed := max 1024 (div (add $bytes 32767) 32768) -}}
+{{- $needed := max 192 (div (add $bytes 32767) 32768) -}}
 {{- if and (gt $bytes 1048576) (lt (int64 (include "stan.heapMegabytes" .)) $needed) -}}
 {{- fail (printf "nats.limits.maxPayload needs a larger heap; set stan.heap to at least %dm" $needed) -}}
 {{- end -}}

@@ -63,9 +63,10 @@ down. If none is ready, there is nothing to lose.
 {{- mul (regexFind "[0-9]+" $heap) (ternary 1024 1 (hasSuffix "g" $heap)) -}}
 {{- end -}}
 
-{{/* Besides its heap, a node needs up to 1 GB. The rest is for the commands that operators run in its container. */}}
+{{/* Besides its heap, a node needs as much again, up to 1 GB. The rest is for the commands that operators run in its container. */}}
 {{- define "stan.resources" -}}
-{{- $memory := dict "memory" (printf "%dMi" (add (include "stan.heapMegabytes" .) 1536)) -}}
+{{- $heap := include "stan.heapMegabytes" . -}}
+{{- $memory := dict "memory" (printf "%dMi" (add $heap (min $heap 1024) 512)) -}}
 {{- toYaml (mergeOverwrite (dict "requests" $memory "limits" (deepCopy $memory)) (.Values.resources | default dict | deepCopy)) -}}
 {{- end -}}
 

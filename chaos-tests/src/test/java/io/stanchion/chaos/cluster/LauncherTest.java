@@ -57,8 +57,8 @@ class LauncherTest {
     @CsvSource({
         "max, max, -XX:TieredStopAtLevel=4, 5120m, 512m",
         "400000, 8589934592, -Xms1024m -XX:MaxNewSize=128m -XX:TieredStopAtLevel=4, 2048m, 512m",
-        "300000, 1073741824, -XX:TieredStopAtLevel=1 -Xms160m, 256m, 256m",
-        "50000, 536870912, -XX:TieredStopAtLevel=1 -Xms128m, 128m, 128m"
+        "300000, 1073741824, -XX:TieredStopAtLevel=1 -Xms160m, 512m, 192m",
+        "50000, 536870912, -XX:TieredStopAtLevel=1 -Xms160m, 192m, 96m"
     })
     void shouldFitTheJvmIntoTheLimitsOfItsContainer(
             String quota, String bytes, String options, String heap, String direct) throws Exception {
@@ -68,7 +68,7 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"chaos, max, 1024m", "chaos, 1073741824, 256m", "demo, 1073741824, default"})
+    @CsvSource({"chaos, max, 1024m", "chaos, 1073741824, 512m", "demo, 1073741824, default"})
     void shouldLimitTheHeapOfTheNodesOfAChaosRunOnly(String command, String bytes, String heap) throws Exception {
         limit("max", bytes);
         program("java", "echo \"heap=${STANCHION_HEAP:-default}\"");

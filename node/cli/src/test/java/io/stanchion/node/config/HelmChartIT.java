@@ -389,7 +389,7 @@ class HelmChartIT {
             store.partitioning.enabled=true                     | list them in store.limits.channels
             loadBalancer.enabled=true                           | loadBalancer.advertise is missing
             nats.limits.maxPayload=64MB,stan.heap=1g            | set stan.heap to at least 2048m
-            nats.limits.maxPayload=2000000,stan.heap=512m       | set stan.heap to at least 1024m
+            nats.limits.maxPayload=2000000,stan.heap=128m       | set stan.heap to at least 192m
             leafnodes.enabled=true,stan.nats.url=nats           | no NATS server to link
             gateway.enabled=true                                | gateway.name is missing
             gateway.enabled=true,gateway.name=a,leafnodes.enabled=true,leafnodes.tls.ca=ca,leafnodes.tls.secret.name=tls | set gateway.authorization

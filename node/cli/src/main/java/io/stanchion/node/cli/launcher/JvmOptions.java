@@ -22,7 +22,10 @@ public final class JvmOptions {
     private static final Pattern SIZE = Pattern.compile("([1-9]\\d{0,11})([kKmMgG]?)");
     private static final int LARGE_CPUS_MIN = 4;
     private static final long INITIAL_HEAP_MB = 160;
-    private static final long HEAP_MB_MIN = 1024;
+    private static final long LARGE_INITIAL_HEAP_MB = 1024;
+    private static final long FULL_HEAP_MB = 2048;
+    private static final long OUTSIDE_HEAP_MB = 320;
+    private static final long DIRECT_MB_MAX = 512;
     private static final long HEAP_MB_MAX = 5120;
 
     private final Map<String, String> environment;
@@ -66,14 +69,16 @@ public final class JvmOptions {
         if (!isNode && firstArgument.equals("prepare")) {
             throw new IllegalArgumentException("nodes on Windows use no startup cache, so there is nothing to prepare");
         }
-        String heap = variable("STANCHION_HEAP", defaultHeapMegabytes() + "m");
+        String heap = variable("STANCHION_HEAP", defaultHeapMegabytes(totalMegabytes()) + "m");
+        String largeInitialHeap = Math.min(megabytesOf(heap), LARGE_INITIAL_HEAP_MB) + "m";
         String initialHeap = Math.min(megabytesOf(heap), INITIAL_HEAP_MB) + "m";
         String profile = profile();
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap));
         Set<String> conditions;
         if (isNode) {
             conditions = Set.of("node", profile);
-            options.add("-XX:MaxDirectMemorySize=512m");
+            long directMegabytes = Math.max(megabytesOf(heap) / 4, totalMegabytes() * 3 / 16);
+            options.add("-XX:MaxDirectMemorySize=" + Math.min(directMegabytes, DIRECT_MB_MAX) + "m");
             options.add("-Dstanchion.jvm.profile=" + profile);
             options.add("-Dstanchion.program=" + program);
         } else { // a mistyped command must not select the options of a node
@@ -84,14 +89,18 @@ public final class JvmOptions {
                 .map(line -> line.equals("$STANCHION_JAVA_OPTS") ? variable("STANCHION_JAVA_OPTS", "") : line)
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.replace("$INITIAL_HEAP", initialHeap).replace("$HEAP", heap))
-                .map(line -> line.replace("$LARGE_INITIAL_HEAP", variable("STANCHION_HEAP", HEAP_MB_MIN + "m")))
+                .map(line -> line.replace("$LARGE_INITIAL_HEAP", variable("STANCHION_HEAP", largeInitialHeap)))
                 .forEach(options::add);
         return options;
     }
 
-    private static long defaultHeapMegabytes() {
-        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        return Math.max(HEAP_MB_MIN, Math.min(HEAP_MB_MAX, (system.getTotalMemorySize() >> 20) / 4));
+    static long defaultHeapMegabytes(long totalMegabytes) {
+        long half = Math.min(FULL_HEAP_MB, Math.min(totalMegabytes / 2, totalMegabytes - OUTSIDE_HEAP_MB));
+        return Math.max(half, Math.min(HEAP_MB_MAX, totalMegabytes / 4));
+    }
+
+    private static long totalMegabytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;
     }
 
     /** Empty if a condition of the line does not hold. */

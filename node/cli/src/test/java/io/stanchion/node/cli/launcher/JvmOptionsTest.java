@@ -20,7 +20,7 @@ class JvmOptionsTest {
 
     /** Paths, and what depends on the kernel of this machine. */
     private static final String OF_THE_MACHINE =
-            "-Djava.library.path=.*|-Dstanchion.home=.*|.*HugePages|-XX:MaxDirectMemorySize=.*";
+            "-Djava.library.path=.*|-Dstanchion.home=.*|.*HugePages|.*netty.allocator.*|-XX:MaxDirectMemorySize=.*";
 
     @ParameterizedTest
     @CsvSource({
@@ -62,6 +62,12 @@ class JvmOptionsTest {
                 new JvmOptions(variables, release, 2).select(Files.readAllLines(options), program, argument);
 
         assertThat(comparable(String.join(" ", selected))).isEqualTo(comparable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, 64", "512, 192", "1024, 512", "4096, 2048", "16384, 4096", "65536, 5120"})
+    void shouldDeriveTheHeapFromTheMemory(long totalMegabytes, long heapMegabytes) {
+        assertThat(JvmOptions.defaultHeapMegabytes(totalMegabytes)).isEqualTo(heapMegabytes);
     }
 
     private static List<String> comparable(String options) {
