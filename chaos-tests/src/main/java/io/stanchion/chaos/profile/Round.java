@@ -293,7 +293,7 @@ final class Round {
                     "deliveries went on for " + limit.toSeconds() + " s after the last publish was answered",
                     List.of()));
         }
-        if (!cluster.hasSharedStore()) {
+        if (!cluster.hasSharedStore() && cluster.nodes().size() > 1) {
             awaitEqualCounts(cluster);
             readReplicaStatuses(cluster);
         }

@@ -24,7 +24,7 @@ public final class JetStreamLoadClient {
 
     /** @param config further JSON fields, each after a comma */
     public void createStream(String name, String subjects, String config) throws IOException, InterruptedException {
-        String json = "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"num_replicas\":3%s}".formatted(name, subjects, config);
+        String json = "{\"name\":\"%s\",\"subjects\":[\"%s\"]%s}".formatted(name, subjects, config);
         publish("$JS.API.STREAM.CREATE." + name, "", ByteString.copyFromUtf8(json));
     }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Three running nodes, the clients that load them, and the errors of those clients. Node 0 was the leader at the start. Thread-safe.
+ * Running nodes, usually three, the clients that load them, and the errors of those clients. Node 0 was the leader at the start. Thread-safe.
  */
 public final class LoadCluster implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
@@ -37,7 +37,8 @@ public final class LoadCluster implements AutoCloseable {
 
     private LoadCluster(ProcessCluster processes, Path logs) {
         this.processes = processes;
-        NodeProcess leader = processes.awaitLeader(START_LIMIT);
+        NodeProcess leader =
+                processes.nodes().size() == 1 ? processes.nodes().get(0) : processes.awaitLeader(START_LIMIT);
         nodes.add(leader);
         nodes.addAll(processes.followersOf(leader));
         processes.nodes().forEach(node -> samplers.add(new NodeSampler(node, logs)));
@@ -74,6 +75,11 @@ public final class LoadCluster implements AutoCloseable {
             processes.close();
             throw e;
         }
+    }
+
+    /** For nodes that are ready. They are stopped by {@link #close}. */
+    public static LoadCluster of(ProcessCluster processes) {
+        return new LoadCluster(processes, processes.directory());
     }
 
     public ProcessCluster processes() {
