@@ -65,7 +65,7 @@ public final class AckForwarder implements UncommittedAcks.LeaderPath, DeliveryG
         this.prefetchBuffers = new PrefetchBuffers(clients, forwarded, System::nanoTime);
         this.poll = FailureLoggingTask.onDemand(timers, "sending delayed acks", this::poll, POLL_MILLIS);
         this.uncommitted =
-                new UncommittedAcks(this, prefetchBuffers, endpoint.context().limitCounters(), poll::request);
+                new UncommittedAcks(this, prefetchBuffers, endpoint.context().memory(), poll::request);
     }
 
     private boolean poll() {
