@@ -23,6 +23,7 @@ import io.stanchion.chaos.bench.load.LoadClient;
 import io.stanchion.chaos.bench.load.LoadCluster;
 import io.stanchion.chaos.cluster.ClusterRequirements;
 import io.stanchion.chaos.cluster.ClusterVariant;
+import io.stanchion.chaos.cluster.JvmProfile;
 import io.stanchion.chaos.cluster.NodeProcess;
 import io.stanchion.chaos.cluster.ProcessCluster;
 import io.stanchion.chaos.nemesis.model.Fault;
@@ -58,6 +59,9 @@ class SmallMachineIT {
     private static final Duration FLOOD = Duration.ofSeconds(Integer.getInteger("flood.seconds", 3));
     private static final int STALLED_SUBSCRIBERS = 80;
 
+    /** The C2 compiler needs memory too. */
+    private static final ClusterVariant AS_IN_PRODUCTION = new ClusterVariant(false, JvmProfile.SMALL);
+
     @TempDir
     private Path directory;
 
@@ -76,7 +80,7 @@ class SmallMachineIT {
                         chosen.forEach(NodeProcess::start);
                     });
             RoundSettings settings = new RoundSettings(
-                    new RoundPlan(List.of(kill), 1, Duration.ZERO, ClusterVariant.PLAIN),
+                    new RoundPlan(List.of(kill), 1, Duration.ZERO, AS_IN_PRODUCTION),
                     300,
                     RoundSettings.PAUSE_MAX.multipliedBy(2),
                     Duration.ofMinutes(2),
@@ -104,7 +108,7 @@ class SmallMachineIT {
                                 .ofSize(nodes)
                                 .startedBy(limit::launcher)
                                 .andSettings("store_limits { max_channels: 0, max_subs: 0, max_msgs: 0 }"),
-                        ClusterVariant.PLAIN));
+                        AS_IN_PRODUCTION));
                 RawConnection subscriber = new RawConnection(
                         cluster.node(0).host(), cluster.node(0).clientPort(), (int) TIMEOUT.toMillis())) {
             assertThat(logLines(cluster))

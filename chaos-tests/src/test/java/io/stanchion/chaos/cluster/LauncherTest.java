@@ -55,16 +55,23 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "max, max, -XX:TieredStopAtLevel=4, 5120m, 512m",
-        "400000, 8589934592, -Xms1024m -XX:MaxNewSize=128m -XX:TieredStopAtLevel=4, 2048m, 512m",
-        "300000, 1073741824, -XX:TieredStopAtLevel=1 -Xms160m, 512m, 192m",
-        "50000, 536870912, -XX:TieredStopAtLevel=1 -Xms160m, 192m, 96m"
+        "max, max, -XX:MaxNewSize=128m, 5120m, 512m",
+        "400000, 8589934592, -Xms1024m -XX:MaxNewSize=128m, 2048m, 512m",
+        "300000, 1073741824, -Xms160m -XX:MaxNewSize=64m, 512m, 192m",
+        "50000, 536870912, -Xms160m -XX:MaxNewSize=64m, 192m, 96m"
     })
     void shouldFitTheJvmIntoTheLimitsOfItsContainer(
             String quota, String bytes, String options, String heap, String direct) throws Exception {
         limit(quota, bytes);
         assertThat(launch(0, Map.of()))
-                .contains("-XX:+UseG1GC", options, "-Xmx" + heap, "-XX:MaxDirectMemorySize=" + direct);
+                .contains("-XX:+UseG1GC", options, "-Xmx" + heap, "-XX:MaxDirectMemorySize=" + direct)
+                .doesNotContain("TieredStopAtLevel");
+    }
+
+    @Test
+    void shouldTurnTheC2CompilerOffForAShortLivedNode() throws Exception {
+        limit("max", "max");
+        assertThat(launch(0, Map.of("STANCHION_JVM_PROFILE", "quick"))).contains("-XX:TieredStopAtLevel=1", "-Xms160m");
     }
 
     @ParameterizedTest
@@ -80,14 +87,14 @@ class LauncherTest {
     void shouldPreferExplicitSettings() throws Exception {
         limit("100000", "1073741824");
         assertThat(launch(0, Map.of("STANCHION_JVM_PROFILE", "large", "STANCHION_HEAP", "400m")))
-                .contains("-XX:TieredStopAtLevel=4", "-Xmx400m");
+                .contains("-Xms400m", "-Xmx400m");
     }
 
     @ParameterizedTest
     @CsvSource({
         "STANCHION_HEAP, 2g, the memory limit is 1024 MB",
         "STANCHION_HEAP, 1.5Gi, write a size such as",
-        "STANCHION_JVM_PROFILE, fast, write small or large"
+        "STANCHION_JVM_PROFILE, fast, 'write small, large or quick'"
     })
     void shouldRefuseASettingThatCannotWork(String variable, String value, String remedy) throws Exception {
         limit("max", "1073741824");
