@@ -27,7 +27,8 @@ public enum MemoryPool {
     HTTP_REQUESTS(part(128).atLeast(1).upTo(16), Scope.NODE, Level.BASE),
     MONITORING_PAGES(part(32), Scope.NODE, Level.BASE),
     LINK_LOGINS(part(128).atLeast(2), Scope.LINKS, Level.BASE),
-    JETSTREAM_REQUESTS(part(64).atLeast(4), Scope.JETSTREAM, Level.BASE),
+    /** The restore of a stream may take half of it, and needs up to 6 MB. */
+    JETSTREAM_REQUESTS(part(64).atLeast(12), Scope.JETSTREAM, Level.BASE),
     LEADER_CALLS(part(64).atLeast(2), Scope.JETSTREAM, Level.BASE),
     REPUBLISHING(part(128), Scope.JETSTREAM, Level.BASE),
     LARGE_FROM_CLIENTS(part(32), Scope.LARGE_MESSAGES, Level.BASE),

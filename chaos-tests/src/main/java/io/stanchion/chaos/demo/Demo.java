@@ -79,7 +79,8 @@ public final class Demo implements Callable<Integer> {
         checkArguments();
         checkPorts();
         Path directory = newDirectory();
-        try (ProcessCluster cluster = new ProcessCluster(ClusterPlan.onPorts(directory, ports).withEnvironment(JvmProfile.QUICK.environment()))) {
+        try (ProcessCluster cluster = new ProcessCluster(
+                ClusterPlan.onPorts(directory, ports).withEnvironment(JvmProfile.QUICK.environment()))) {
             DemoReport report;
             try (DemoRun run = new DemoRun(settings(), cluster, screen)) {
                 report = run.execute();

@@ -76,7 +76,10 @@ public final class Chaos implements Callable<Integer> {
     @Option(names = "--tls", description = "For profile one: mutual TLS between the nodes.")
     private boolean tls;
 
-    @Option(names = "--jvm", paramLabel = "PROFILE", description = "For profile one: quick (the default), small or large.")
+    @Option(
+            names = "--jvm",
+            paramLabel = "PROFILE",
+            description = "For profile one: quick (the default), small or large.")
     private JvmProfile jvm = JvmProfile.QUICK;
 
     @Option(

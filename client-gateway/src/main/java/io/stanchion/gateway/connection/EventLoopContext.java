@@ -10,7 +10,6 @@ import io.stanchion.gateway.core.flow.ResumableJob;
 import io.stanchion.gateway.core.router.MatchCache;
 import io.stanchion.gateway.wire.MessageLine;
 import io.stanchion.limit.LimitCounters;
-import io.stanchion.memory.MemoryPlan;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,6 @@ public final class EventLoopContext {
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private final Runnable wakeUp = this::scheduleFlush;
     private final Runnable guardMemory;
-    private final boolean isHeapSmall;
     private long uncheckedBytes;
     private boolean isBeforeInput;
     /** In the order in which they began to wait, so that each gets its turn. */
@@ -57,14 +55,8 @@ public final class EventLoopContext {
         gateway.metrics().add(traffic);
         this.nanoTime = gateway::nanoTime;
         this.limitCounters = gateway.limitCounters();
-        this.guardMemory = gateway::guardMemory;
-        this.isHeapSmall = gateway.accounts().memoryPlan().totalBytes() < MemoryPlan.FULL_SIZE_BYTES;
+        this.guardMemory = gateway::evictForMemory;
         EventLoopIteration.begin(loop);
-    }
-
-    /** Any thread. */
-    boolean isHeapSmall() {
-        return isHeapSmall;
     }
 
     /** Like {@link #onBuffered}, before the input is parsed. No operation is in progress then, so connections can be closed at once. */

@@ -210,7 +210,8 @@ public final class GatewayContext {
         memoryGuard = new OnDemandPoll(timers, MEMORY_POLL_MILLIS, this::evictForMemory)::request;
     }
 
-    private boolean evictForMemory() {
+    /** Any thread. Returns whether any socket is open. */
+    boolean evictForMemory() {
         BufferMemoryEvictor.ofNetworkBuffers(sockets).run();
         BufferMemoryEvictor.ofQueuedDeliveries(sockets, loopContexts.values(), accounts.memoryPlan())
                 .run();

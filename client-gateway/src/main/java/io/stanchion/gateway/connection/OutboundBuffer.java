@@ -58,8 +58,11 @@ public final class OutboundBuffer {
     /** Publishers that can wait do so while more than this share (one eighth) of the limit is in the queue. */
     private static final int WRITABLE_SHARE = 8;
 
-    /** The same threshold with a small heap, so that the network buffers have room for 64 subscribers that read slowly. */
-    private static final long SMALL_WRITABLE_BYTES_MAX = PlatformDependent.maxDirectMemory() / 256;
+    /** The upper bound of that threshold, so that the network buffers have room for at least 64 subscribers that read slowly. */
+    private static final long WRITABLE_BYTES_MAX = PlatformDependent.maxDirectMemory() / 256;
+
+    /** Publishers must be slowed down before the {@link BufferMemoryEvictor} disconnects their subscriber. */
+    private static final long SLOW_BYTES_MAX = PlatformDependent.maxDirectMemory() / 8;
 
     private final Channel socket;
     private final EventLoopContext loopContext;
@@ -111,9 +114,7 @@ public final class OutboundBuffer {
         this.drop = drop;
         this.limits = limits;
         this.pendingMaxBytes = limits.pendingMaxBytes();
-        this.writableBytesMax = Math.min(
-                pendingMaxBytes / WRITABLE_SHARE,
-                loopContext.isHeapSmall() ? SMALL_WRITABLE_BYTES_MAX : Long.MAX_VALUE);
+        this.writableBytesMax = Math.min(pendingMaxBytes / WRITABLE_SHARE, WRITABLE_BYTES_MAX);
         this.writeDeadlineMillis = limits.writeDeadlineMillis();
         this.slowWrites = limits.retriesWrites() ? new WriteProgress(socket) : null;
         this.deliveries = new DeliveryQueue<>(loopContext.beforeLogin());
@@ -291,7 +292,7 @@ public final class OutboundBuffer {
         return lineBytes + (isLarge ? LARGE_OVERHEAD_BYTES : contentBytes) + 2;
     }
 
-    /** Queues the end of the content without a copy, and a line end. */
+    /** Queues the end of the content as a chunk of its own, and a line end. */
     private void share(ByteBuf content, int contentBytes) {
         shareContent(content, contentBytes);
         writableChunk(2).writeByte('\r').writeByte('\n');
@@ -300,9 +301,8 @@ public final class OutboundBuffer {
     private void shareContent(ByteBuf content, int contentBytes) {
         finishChunk();
         int start = content.writerIndex() - contentBytes;
-        if (loopContext.isHeapSmall() && !content.isDirect() && !ChunkedBuffer.isChunked(content)) {
-            // No pool counts it in the heap. Netty would copy it to a network buffer anyway, but only when the client
-            // reads.
+        if (!content.isDirect() && !ChunkedBuffer.isChunked(content)) {
+            // In the heap, no limit would count it. Netty would copy it anyway, but only when the client reads.
             chunks.add(socket.alloc().directBuffer(contentBytes).writeBytes(content, start, contentBytes));
             return;
         }
@@ -388,7 +388,7 @@ public final class OutboundBuffer {
     }
 
     private void reportIfSlow(long queuedBytes, int addedBytes) {
-        if (queuedBytes > pendingMaxBytes / 4 * 3) {
+        if (queuedBytes > Math.min(pendingMaxBytes / 4 * 3, SLOW_BYTES_MAX)) {
             Backpressure.onSlowSubscriber(addedBytes);
         }
     }

@@ -12,7 +12,7 @@ public sealed interface ReplicaEvent {
     /** The machine was read from its database. */
     record Opened() implements ReplicaEvent {}
 
-    /** A leader has replicated its settings. They may equal the former ones. */
+    /** The replicated settings have changed. */
     record Configured() implements ReplicaEvent {}
 
     /**

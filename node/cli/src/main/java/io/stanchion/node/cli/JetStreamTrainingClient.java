@@ -54,7 +54,9 @@ final class JetStreamTrainingClient {
         }
         Subscription pushed = nats.subscribe(nats.createInbox());
         createConsumer(
-                events, "listener", "\"deliver_policy\": \"new\", \"deliver_subject\": \"" + pushed.getSubject() + "\"");
+                events,
+                "listener",
+                "\"deliver_policy\": \"new\", \"deliver_subject\": \"" + pushed.getSubject() + "\"");
         for (int i = 0; i < messages; i++) {
             request(events + ".created", PAYLOAD);
             nats.publish(next(pushed).getReplyTo(), null);

@@ -84,8 +84,7 @@ public final class UncommittedAcks implements AckSink, AutoCloseable {
     }
 
     /** @param requestPoll makes {@link #poll} run within a fraction of a second, and until it returns false */
-    UncommittedAcks(
-            LeaderPath path, PrefetchBuffers prefetchBuffers, MemoryPlan plan, Runnable requestPoll) {
+    UncommittedAcks(LeaderPath path, PrefetchBuffers prefetchBuffers, MemoryPlan plan, Runnable requestPoll) {
         this.requestPoll = requestPoll;
         this.path = path;
         this.limitCounters = plan.limitCounters();

@@ -60,7 +60,8 @@ final class RatisProperties {
         Rpc.setFirstElectionTimeoutMax(properties, millis(standalone ? 20 : timeouts.firstMaxMillis()));
         // By default a leader that lost contact for a moment may not be a candidate again for ten seconds.
         LeaderElection.setLeaderStepDownWaitTime(properties, millis(3_000));
-        // By default a server closes itself after a pause of a minute, so suspending a machine would end all nodes on it.
+        // By default a server closes itself after a pause of a minute, so suspending a machine would end all nodes on
+        // it.
         RaftServerConfigKeys.setCloseThreshold(properties, millis(Long.MAX_VALUE / 1_000_000));
         Read.setOption(properties, Read.Option.LINEARIZABLE);
         Read.setLeaderLeaseEnabled(properties, true);

@@ -25,6 +25,10 @@ public final class JvmOptions {
     private static final long INITIAL_HEAP_MB = 160;
     private static final long LARGE_INITIAL_HEAP_MB = 1024;
     private static final long FULL_HEAP_MB = 2048;
+
+    /** A machine with 4 GB reports less, because its kernel takes a part. */
+    private static final long FULL_HEAP_FROM_MB = 3700;
+
     private static final long OUTSIDE_HEAP_MB = 320;
     private static final long DIRECT_MB_MAX = 512;
     private static final long HEAP_MB_MAX = 5120;
@@ -96,7 +100,9 @@ public final class JvmOptions {
     }
 
     static long defaultHeapMegabytes(long totalMegabytes) {
-        long half = Math.min(FULL_HEAP_MB, Math.min(totalMegabytes / 2, totalMegabytes - OUTSIDE_HEAP_MB));
+        long half = totalMegabytes < FULL_HEAP_FROM_MB
+                ? Math.min(totalMegabytes / 2, totalMegabytes - OUTSIDE_HEAP_MB)
+                : FULL_HEAP_MB;
         return Math.max(half, Math.min(HEAP_MB_MAX, totalMegabytes / 4));
     }
 
@@ -128,7 +134,8 @@ public final class JvmOptions {
     private String profile() {
         String profile = variable("STANCHION_JVM_PROFILE", cpus < LARGE_CPUS_MIN ? "small" : "large");
         if (!PROFILES.contains(profile)) {
-            throw new IllegalArgumentException("STANCHION_JVM_PROFILE is \"" + profile + "\"; write small, large or quick");
+            throw new IllegalArgumentException(
+                    "STANCHION_JVM_PROFILE is \"" + profile + "\"; write small, large or quick");
         }
         return profile;
     }

@@ -66,7 +66,7 @@ class JvmOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"256, 64", "512, 192", "1024, 512", "4096, 2048", "16384, 4096", "65536, 5120"})
+    @CsvSource({"256, 64", "512, 192", "1024, 512", "3850, 2048", "16384, 4096", "65536, 5120"})
     void shouldDeriveTheHeapFromTheMemory(long totalMegabytes, long heapMegabytes) {
         assertThat(JvmOptions.defaultHeapMegabytes(totalMegabytes)).isEqualTo(heapMegabytes);
     }

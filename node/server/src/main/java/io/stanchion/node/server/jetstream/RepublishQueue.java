@@ -64,7 +64,7 @@ final class RepublishQueue {
 
     /** The memory of all queues of a node. Thread-safe. */
     static final class Memory {
-        /** One account can take an atomic batch of 15 MB from each of three nodes. */
+        /** With a heap of 2 GB, one account can take an atomic batch of 15 MB from each of three nodes. */
         private static final FairShare SHARE = new FairShare(8);
 
         private final long poolBytes;
