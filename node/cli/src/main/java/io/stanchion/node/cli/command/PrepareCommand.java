@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         name = "prepare",
         description = {
             "Records a startup cache, which halves the start time of nodes and commands.",
-            "It runs a temporary cluster for up to three minutes. Run it after you install or upgrade Stanchion or Java."
+            "It runs a temporary cluster for a few minutes. Run it after you install or upgrade Stanchion or Java."
         },
         mixinStandardHelpOptions = true)
 final class PrepareCommand extends BaseCommand implements Callable<Integer> {
